@@ -135,7 +135,11 @@ def _end(fit: Any, bar: ProgressBar) -> None:
     """Stops the fit if it is still running, and completes the progress bar."""
     with interrupts.postponed():
         fit.cancel()
-    _wait(fit, ProgressBar(show=False), lambda _: None)
+    try:
+        _wait(fit, bar, lambda _: None)
+    except KeyboardInterrupt:
+        fit.cancel()  # The fit gives up its round, and cleans up in the background.
+        raise
     if bar.shown:
         with interrupts.postponed():
             bar.draw(_progress(fit), finished=True)

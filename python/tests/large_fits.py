@@ -81,7 +81,7 @@ def resumed(rows, directory, parts, **keys):
     stop.unlink()
     estimator.fit(rows).save(str(directory / "saved"))
     loaded = QuorumTorchModel.load(str(directory / "saved"))
-    assert resumptions(loaded) == [2]
+    assert resumptions(loaded)[-1] == 2
     require_predictions_of_the_module(loaded, rows, parts)
     return loaded
 
@@ -130,7 +130,7 @@ def joined(rows, directory, parts, **keys):
         while rows.step == 8 and not (directory / "joined").exists():
             (directory / "waiting").touch()
             time.sleep(0.2)
-        (directory / f"step-{rows.step}-{digits._jvm()}").touch()
+        (directory / f"step-{rows.step}-{digits.jvm()}").touch()
         return parts["loss"](model, rows)
 
     cloudpickle.register_pickle_by_value(digits)

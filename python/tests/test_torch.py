@@ -66,9 +66,10 @@ def test_a_killed_worker_an_exception_and_a_resume_end_with_the_undisturbed_hash
 
     with pytest.raises(TrainingError) as failure:
         estimator.fit(rows)
+    digits.repair(tmp_path)
     resumed = estimator.fit(rows.repartition(3))
 
-    assert str(failure.value).startswith("Traceback (most recent call last):\n")
+    assert "\nTraceback (most recent call last):\n" in str(failure.value)
     assert 'raise ArithmeticError(f"a mistake at step {step}")' in str(failure.value)
     assert str(failure.value).endswith("ArithmeticError: a mistake at step 30")
     assert (tmp_path / "done").read_text().split()[::2] == ["worker-6", "raise-30"]

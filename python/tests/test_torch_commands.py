@@ -105,6 +105,7 @@ def test_steered_rounds_have_one_result_when_sharded_resumed_and_after_a_killed_
     (home / "jvm-90").touch()
 
     quorum(home, "train", "steered.conf", "--run-id", disturbed, "--set=placement=sharded", expected=1)
+    digits.repair(home)
     output = quorum(home, "train", "steered.conf", "--run-id", disturbed, "--resume", spark=CLUSTER)
 
     assert "steered period" in output
@@ -140,6 +141,7 @@ def test_delayed_rounds_have_one_result_when_agents_are_held_resumed_and_killed_
         (home / order).touch()
 
     quorum(home, "train", "delayed.conf", "--run-id", "held", "--set=placement=sharded", expected=1)
+    digits.repair(home)
     output = quorum(home, "train", "delayed.conf", "--run-id", "held", "--resume", spark=CLUSTER)
 
     assert (home / "done").read_text().split()[-6::2] == ["worker-31", "raise-44", "jvm-70"]

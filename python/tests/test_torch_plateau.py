@@ -80,6 +80,7 @@ def test_the_rates_are_those_of_pytorch_also_when_sharded_resumed_and_rarely_eva
     (tmp_path / "raise-62").touch()
     with pytest.raises(TrainingError, match="a mistake at step 62"):
         night()
+    digits.repair(tmp_path)
     with pytest.raises(InvalidInputError, match=r"^Invalid SHA-256 of the model's ReduceLROnPlateau: "):
         night(patience=2)
     assert night().summary["quorum_sha256"] == whole.summary["quorum_sha256"]

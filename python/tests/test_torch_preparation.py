@@ -232,6 +232,7 @@ def test_the_loss_scale_survives_a_resume(rows, tmp_path):
     (tmp_path / "raise-50").touch()
     with pytest.raises(Exception, match="a mistake at step 50"):
         fit("cut")
+    digits.repair(tmp_path)
     (state,) = sorted(tmp_path.glob("runs/cut/checkpoints/*/agent-00000-statistics.npy"))[-1:]
 
     assert np.load(state)[0] > 0

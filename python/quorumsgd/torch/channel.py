@@ -6,6 +6,7 @@ from typing import Any, BinaryIO
 
 import torch
 
+from quorumsgd.torch import progress
 from quorumsgd.torch.files import VectorFile
 
 
@@ -19,6 +20,7 @@ class Channel:
     def serve(self, functions: Mapping[str, Callable[..., Any]]) -> None:
         """Calls the functions until the input ends."""
         for function, answered, *arguments in self._calls():
+            progress.advance()
             result = functions[function](*arguments)
             del arguments  # They may be whole vectors.
             if answered:

@@ -5,9 +5,11 @@ from __future__ import annotations
 import base64
 import json
 import pickle
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Any
 
+from py4j.protocol import Py4JError
 from pyspark.ml import Estimator
 from pyspark.ml.param import Param, Params
 from pyspark.ml.param.shared import HasInputCols, HasLabelCol, HasValidationIndicatorCol
@@ -15,7 +17,7 @@ from pyspark.sql import DataFrame
 
 from quorumsgd import tracking
 from quorumsgd._keys import KEYS
-from quorumsgd.errors import ParameterError
+from quorumsgd.errors import ParameterError, TrainingError
 from quorumsgd.fit_warnings import FitWarnings
 from quorumsgd.params import declare, with_aliases
 from quorumsgd.progress import follow
@@ -192,10 +194,11 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
             _require_room(code, dataset)
             arguments = self.uid, self._given("resume"), self._given("validationIndicatorCol")
             fit = package.PythonFit(dataset._jdf, code, settings, *arguments)
+        with _telling_how_to_continue(fit, "output.dir" in keys, warnings), calling(dataset):
             fitted = QuorumTorchModel(follow(fit.start, warnings.issue, self.progress))
         warnings.complete(fitted)
         manifest = json.loads(fitted._required_file("manifest.json"))
-        for resumption in manifest.get("resumptions", [])[-1:]:
+        for resumption in [each for each in manifest.get("resumptions", []) if "restart" not in each][-1:]:
             print(f"The run {manifest['run_id']} was resumed after round {resumption['after_round']}.")
         if logs:
             tracking.log_fit(fitted.run_file)
@@ -233,6 +236,24 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
             for name in params.keys() & {*_FUNCTIONS, "adapter"}:
                 params[name] = pickle.loads(base64.b64decode(params[name]))
         return cls().setParams(**params | params.get("adapter", {}))
+
+
+@contextmanager
+def _telling_how_to_continue(fit: Any, is_kept: bool, warnings: FitWarnings) -> Iterator[None]:
+    """Names the checkpoints of a fit that ends early: in its error if that is Quorum's own, or else in a warning."""
+    try:
+        yield
+    except BaseException as error:
+        with suppress(Py4JError):  # The JVM may be gone.
+            if directory := fit.leftToResume():
+                advice = f"To continue, fit again with output_dir={directory!r} and resume={fit.id()!r}"
+                advice += "." if is_kept else "; that directory is deleted when the Spark application ends."
+                if isinstance(error, TrainingError):
+                    cause, *details = str(error).splitlines()
+                    error.args = ("\n".join([cause, advice, *details]),)
+                else:
+                    warnings.issue(advice)
+        raise
 
 
 def _require_room(code: bytes, dataset: DataFrame) -> None:

@@ -20,6 +20,7 @@ import numpy as np
 import pyarrow as pa
 import torch
 
+from quorumsgd.torch import progress
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Prepared, Rows
@@ -191,8 +192,12 @@ def _serve(pipe: Connection, compute: Callable[[_Task], Prepared]) -> None:
         torch.set_num_threads(1)
         os.environ["TOKENIZERS_PARALLELISM"] = "false"
         threading.Thread(target=_end_with_worker, daemon=True).start()
+        progress.begin_looking()
         while True:
-            pipe.send_bytes(_pickled(compute, pipe.recv()))
+            progress.rest()
+            task = pipe.recv()
+            progress.advance()
+            pipe.send_bytes(_pickled(compute, task))
     finally:
         os._exit(0)  # The exit handlers are the parent's.
 

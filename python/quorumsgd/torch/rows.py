@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 from torch._compile import _disable_dynamo
 from torch.utils._pytree import tree_map
 
-from quorumsgd.torch import columns
+from quorumsgd.torch import columns, progress
 from quorumsgd.torch.gather import Gather
 
 
@@ -95,6 +95,7 @@ class Rows(Mapping[str, Any]):
 
     def _ready(self) -> "Rows":
         """Waits for `prepare`, and adds its values."""
+        progress.advance(self)
         if self._prepared and self._added is None:
             values, read, required = self._prepared()
             self._added = set(values)

@@ -12,7 +12,7 @@ import traceback
 from contextlib import suppress
 from typing import BinaryIO
 
-from quorumsgd.torch import forks
+from quorumsgd.torch import forks, progress
 from quorumsgd.torch.rejection import RejectedError
 
 _PIPE_BYTES = 1 << 20
@@ -118,7 +118,7 @@ def _serve(requests: BinaryIO, answers: BinaryIO) -> None:
     threads = int(os.environ["OMP_NUM_THREADS"])
     processes = int(os.environ.get("QUORUM_PREPARERS", "0")) if sys.platform == "linux" else 0
     service = Service(os.environ["QUORUM_DEVICE"], threads, os.environ["QUORUM_DETERMINISM"], processes)
-    Channel(requests, answers).serve(service.functions())
+    Channel(requests, answers).serve(service.functions() | {"watch": progress.watch})
 
 
 def _show_spark_files() -> None:
@@ -144,7 +144,12 @@ def _traceback(error: BaseException) -> str:
     frames = error.__traceback__
     while frames is not None and frames.tb_frame.f_code.co_filename.startswith(own):
         frames = frames.tb_next
-    return "".join(traceback.format_exception(type(error), error, frames or error.__traceback__))
+    text = "".join(traceback.format_exception(type(error), error, frames or error.__traceback__))
+    if progress.whose is None:
+        return text
+    from quorumsgd.torch import failure
+
+    return failure.heading(error) + text
 
 
 if __name__ == "__main__":

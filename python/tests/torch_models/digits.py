@@ -74,7 +74,12 @@ def plain(disturbances=None):
 
 
 def _disturb(directory, step):
-    """Does what a file named ACTION-STEP asks for, once, and records that and its process in the file `done`."""
+    """Does what a file named ACTION-STEP asks for, once, and records that and its process in the file `done`.
+
+    An exception recurs until `repair` is called.
+    """
+    if (directory / f"broken-at-step-{step}.txt").exists():
+        raise ArithmeticError(f"a mistake at step {step}")
     for order in directory.glob(f"*-{step}"):
         try:
             order.unlink()
@@ -84,10 +89,16 @@ def _disturb(directory, step):
             print(order.name, os.getpid(), file=done)
         action = order.name.partition("-")[0]
         if action == "raise":
+            (directory / f"broken-at-step-{step}.txt").touch()
             raise ArithmeticError(f"a mistake at step {step}")
         if action != "hang":
             os.kill({"worker": os.getpid(), "jvm": jvm()}[action], signal.SIGKILL)
         time.sleep(600)
+
+
+def repair(directory):
+    for mistake in directory.glob("broken-at-step-*"):
+        mistake.unlink()
 
 
 def jvm():

@@ -3,12 +3,24 @@ package org.quorumsgd.agent;
 import java.util.function.Supplier;
 
 /** The process in which an objective computes has ended. A newly opened objective can repeat the work, with the same result. */
-public final class LostObjectiveException extends RuntimeException {
+public class LostObjectiveException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private static final int ATTEMPTS = 3;
+
+    /** How often the same work may lose its process before it is given up. */
+    public static final int ATTEMPTS = 3;
 
     public LostObjectiveException(String message) {
         super(message);
+    }
+
+    /** Returns the first line of the message. */
+    public String summary() {
+        return String.valueOf(getMessage()).lines().findFirst().orElse("");
+    }
+
+    /** Returns whether the process was ended because it made no progress. */
+    public boolean isHang() {
+        return false;
     }
 
     /** Does work that opens an objective where it has none, and repeats it twice at most if the objective is lost. */
@@ -17,7 +29,7 @@ public final class LostObjectiveException extends RuntimeException {
             try {
                 return work.get();
             } catch (LostObjectiveException e) {
-                // The objective has logged its end, and the next attempt opens another.
+                // The next attempt opens another.
             }
         }
         return work.get();

@@ -32,7 +32,12 @@ public interface Problem extends Serializable {
         return false;
     }
 
-    /** Returns whether a failure is one of the model's own code, which a restart would meet again. */
+    /**
+     * Returns whether a failure is one of the model's own code.
+     *
+     * @deprecated Nothing asks, because such a failure is tried again as a {@link LostObjectiveException}.
+     */
+    @Deprecated
     default boolean wouldRecur(RuntimeException failure) {
         return false;
     }

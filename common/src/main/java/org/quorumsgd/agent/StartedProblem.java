@@ -53,6 +53,7 @@ public record StartedProblem(Problem problem, Starts starts) implements Problem 
     }
 
     @Override
+    @Deprecated
     public boolean wouldRecur(RuntimeException failure) {
         return problem.wouldRecur(failure);
     }

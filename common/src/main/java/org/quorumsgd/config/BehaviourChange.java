@@ -117,7 +117,9 @@ public enum BehaviourChange {
     /** A deadline, or the choice of the reported model, does not change the algorithm that fine-tunes a model. */
     UNRELATED_KEYS(Behaviour.V7),
     /** From eight agents on, a PyTorch model gets the algorithm spectral. Its fit chooses the agents. */
-    MANY_AGENTS(Behaviour.V7);
+    MANY_AGENTS(Behaviour.V7),
+    /** A Python worker that makes no progress is replaced. */
+    HUNG_WORKERS(Behaviour.V7);
 
     final Behaviour since;
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param beatsConstant whether that model is better than a constant prediction; see {@code evaluation.json}
  * @param validationMeasures the same metrics as {@code testMeasures} on the validation split, by which a batch can rank its runs
  * @param usefulAgents the median of that column of {@code rounds.csv}
+ * @param faults null if there were none
  */
 public record Summary(
         RunStatus status,
@@ -60,7 +61,10 @@ public record Summary(
         Map<String, Double> validationMeasures,
 
         @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        Double usefulAgents) {
+        Double usefulAgents,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Faults faults) {
 
     public Summary {
         Objects.requireNonNull(status, "status");
@@ -73,7 +77,7 @@ public record Summary(
         return measures == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(measures));
     }
 
-    /** Makes a summary without the useful agents. */
+    /** Makes a summary without the useful agents and the faults. */
     public Summary(
             RunStatus status,
             String algorithm,
@@ -130,6 +134,7 @@ public record Summary(
                 beatsConstant,
                 time,
                 validationMeasures,
+                null,
                 null);
     }
 
@@ -330,7 +335,8 @@ public record Summary(
                 beatsConstant,
                 time,
                 validationMeasures,
-                usefulAgents);
+                usefulAgents,
+                faults);
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import org.apache.hadoop.util.ShutdownHookManager;
 import org.apache.spark.SparkUserAppException;
+import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Secrets;
@@ -158,7 +159,9 @@ public final class Quorum {
         if (exception instanceof UnwrittenException unwritten) {
             return List.of(Secrets.masked(String.valueOf(unwritten.getMessage())));
         }
-        Optional<PythonException> python = PythonException.behind(exception);
+        Optional<? extends Throwable> python = exception instanceof LostObjectiveException
+                ? Optional.of(exception)
+                : PythonException.behind(exception);
         if (python.isPresent()) {
             return Secrets.masked(String.valueOf(python.get().getMessage()))
                     .lines()

@@ -13,6 +13,7 @@ public final class Interruption implements AutoCloseable {
     private final AtomicBoolean ordered = new AtomicBoolean();
     private final BooleanSupplier elsewhere;
     private final Runnable release;
+    private volatile boolean hasUnsaved;
 
     public Interruption() {
         elsewhere = () -> false;
@@ -43,6 +44,15 @@ public final class Interruption implements AutoCloseable {
 
     public boolean requested() {
         return requested.get() || elsewhere.getAsBoolean();
+    }
+
+    /** Lets a run say whether it has completed rounds that a stop in the middle of the next one would lose. */
+    public void setUnsaved(boolean unsaved) {
+        hasUnsaved = unsaved;
+    }
+
+    public boolean hasUnsaved() {
+        return hasUnsaved;
     }
 
     void request(Signal signal) {

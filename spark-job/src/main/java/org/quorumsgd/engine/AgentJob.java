@@ -4,11 +4,14 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.spark.FutureAction;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -22,6 +25,7 @@ import scala.concurrent.Await;
 import scala.concurrent.duration.Duration;
 import scala.runtime.AbstractFunction0;
 import scala.runtime.BoxedUnit;
+import scala.util.Try;
 
 /**
  * One Spark job over agents: a function of each partition's one element. It runs by itself; whoever wants the results waits.
@@ -34,24 +38,47 @@ public final class AgentJob<R> implements AgentAnswers<R> {
     private final JavaSparkContext context;
     private final List<Integer> asked;
     private final AtomicReferenceArray<R> results;
-    private final FutureAction<BoxedUnit> action;
-    private final long submitted;
-    private final AtomicLong newestAnswer;
+    private final long submitted = System.nanoTime();
+    private final AtomicLong newestAnswer = new AtomicLong(submitted);
     private final StrandedTasks stranded;
 
-    private AgentJob(
+    /** Submits a job for the agents that have not answered. */
+    private final Supplier<FutureAction<BoxedUnit>> submission;
+
+    private volatile FutureAction<BoxedUnit> action;
+    private volatile boolean outlastsCancellation;
+
+    private <T> AgentJob(
             JavaSparkContext context,
+            JavaRDD<T> agents,
             List<Integer> asked,
-            KeepResult<R> kept,
-            FutureAction<BoxedUnit> action,
-            long submitted) {
+            Function<T, R> function,
+            Consumer<R> answered) {
         this.context = context;
         this.asked = asked;
-        this.results = kept.results;
-        this.newestAnswer = kept.newest;
-        this.action = action;
-        this.submitted = submitted;
+        this.results = new AtomicReferenceArray<>(asked.size());
         this.stranded = new StrandedTasks(context.sc(), this::id);
+        this.outlastsCancellation = Cancellation.isOutlasted(context);
+        Properties properties = (Properties) context.sc().getLocalProperties().clone();
+        this.submission = () -> {
+            List<Integer> open = IntStream.range(0, asked.size())
+                    .filter(position -> results.get(position) == null)
+                    .boxed()
+                    .toList();
+            List<Object> partitions = open.stream().<Object>map(asked::get).toList();
+            KeepResult<R> kept = new KeepResult<>(open, results, newestAnswer, answered);
+            try (LocalProperties restored = LocalProperties.save(context)) {
+                context.sc().setLocalProperties(properties);
+                return context.sc()
+                        .submitJob(
+                                agents.rdd(),
+                                new OnTheOneElement<>(function),
+                                Seqs.of(partitions),
+                                kept,
+                                new Nothing());
+            }
+        };
+        this.action = submission.get();
     }
 
     /** @param asked agents, in agent order */
@@ -71,13 +98,7 @@ public final class AgentJob<R> implements AgentAnswers<R> {
             List<Integer> asked,
             Function<T, R> function,
             Consumer<R> answered) {
-        long submitted = System.nanoTime();
-        KeepResult<R> kept =
-                new KeepResult<>(new AtomicReferenceArray<>(asked.size()), new AtomicLong(submitted), answered);
-        List<Object> partitions = new ArrayList<>(asked);
-        FutureAction<BoxedUnit> action = context.sc()
-                .submitJob(agents.rdd(), new OnTheOneElement<>(function), Seqs.of(partitions), kept, new Nothing());
-        return new AgentJob<>(context, asked, kept, action, submitted);
+        return new AgentJob<>(context, agents, asked, function, answered);
     }
 
     @Override
@@ -96,7 +117,15 @@ public final class AgentJob<R> implements AgentAnswers<R> {
         } catch (InterruptedException e) {
             throw Interrupted.cancelled("The job was interrupted", e);
         }
-        action.value().get().get();
+        Try<BoxedUnit> end = action.value().get();
+        if (outlastsCancellation
+                && end.isFailure()
+                && Cancellation.isCauseOf(end.failed().get())) {
+            outlastsCancellation = false;
+            action = submission.get();
+            return false;
+        }
+        end.get();
         return true;
     }
 
@@ -189,12 +218,13 @@ public final class AgentJob<R> implements AgentAnswers<R> {
     }
 
     /** Runs in the driver, on Spark's one scheduling thread. */
-    private record KeepResult<R>(AtomicReferenceArray<R> results, AtomicLong newest, Consumer<R> answered)
+    private record KeepResult<R>(
+            List<Integer> positions, AtomicReferenceArray<R> results, AtomicLong newest, Consumer<R> answered)
             implements Function2<Object, R, BoxedUnit> {
         @Override
         public BoxedUnit apply(Object position, R result) {
             newest.set(System.nanoTime());
-            results.set((Integer) position, result);
+            results.set(positions.get((Integer) position), result);
             answered.accept(result);
             return BoxedUnit.UNIT;
         }

@@ -2,7 +2,7 @@ package org.quorumsgd.engine;
 
 import java.util.function.LongSupplier;
 
-/** Says when a checkpoint is due by elapsed time. Slow writes lengthen the interval, so that they take a tenth of the time at most. */
+/** Says when a checkpoint is due by elapsed time. Slow writes lengthen the interval, so that they take a tenth of the time at most, and faults shorten it. */
 public final class CheckpointTimer {
     private static final int WORK_PER_WRITE = 9;
 
@@ -34,12 +34,20 @@ public final class CheckpointTimer {
     }
 
     public boolean isDue() {
-        return everyNanos > 0
-                && nanoTime.getAsLong() - since >= Math.max(everyNanos, (double) WORK_PER_WRITE * usualWriteNanos);
+        return isDue(Double.POSITIVE_INFINITY);
+    }
+
+    /** With faults, the interval is at most the one with which writes and lost work cost least together (Young 1974). */
+    public boolean isDue(double secondsBetweenFaults) {
+        double interval = Math.max(everyNanos, (double) WORK_PER_WRITE * usualWriteNanos);
+        if (Double.isFinite(secondsBetweenFaults)) {
+            interval = Math.min(interval, Math.sqrt(2e9 * secondsBetweenFaults * usualWriteNanos));
+        }
+        return everyNanos > 0 && nanoTime.getAsLong() - since >= interval;
     }
 
     /** Begins a new interval. */
-    void restart() {
+    public void restart() {
         since = nanoTime.getAsLong();
     }
 

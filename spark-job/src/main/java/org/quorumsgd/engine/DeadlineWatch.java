@@ -186,7 +186,8 @@ public final class DeadlineWatch {
     }
 
     private void act(String what, AgentWork work, long begin) {
-        List<AgentsLate.Agent> late = work.late(hosts);
+        List<AgentsLate.Agent> late =
+                work.late(hosts).stream().map(this::withStall).toList();
         if (late.isEmpty()) {
             return; // the last one has just come
         }
@@ -206,11 +207,18 @@ public final class DeadlineWatch {
         }
     }
 
+    private AgentsLate.Agent withStall(AgentsLate.Agent late) {
+        return WorkerNotes.stall(runId, late.agent())
+                .map(stall ->
+                        new AgentsLate.Agent(late.agent(), late.host(), late.executor(), late.stage() + "; " + stall))
+                .orElse(late);
+    }
+
     /** The executors of late agents; one that has only just come and loads gets as much time as at the beginning of the run. */
     private Set<String> hopeless(AgentsLate event) {
         Set<String> executors = new TreeSet<>();
         for (AgentsLate.Agent agent : Objects.requireNonNullElse(event.agents(), List.<AgentsLate.Agent>of())) {
-            boolean loads = agent.stage().equals(LateAgents.LOADING) && event.seconds() < deadline.longSeconds();
+            boolean loads = agent.stage().startsWith(LateAgents.LOADING) && event.seconds() < deadline.longSeconds();
             if (!agent.executor().isEmpty() && !loads) {
                 executors.add(agent.executor());
             }

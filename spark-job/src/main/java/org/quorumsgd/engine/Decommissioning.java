@@ -57,7 +57,7 @@ public final class Decommissioning {
     }
 
     /** Returns whether an executor gets no new tasks, but still runs those that it has. */
-    static boolean isUnderWay(SparkContext context, String executor) {
+    public static boolean isUnderWay(SparkContext context, String executor) {
         return context.taskScheduler().getExecutorDecommissionState(executor).isDefined();
     }
 }

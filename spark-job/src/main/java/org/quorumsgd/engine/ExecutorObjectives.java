@@ -1,12 +1,12 @@
 package org.quorumsgd.engine;
 
 import java.io.Serializable;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentState;
-import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Problem;
 
@@ -35,7 +35,14 @@ public final class ExecutorObjectives {
 
     /** Lets an agent's objective work. One that failed is not used again: nobody knows what it left half done. */
     static <R> R use(String runId, int agent, Problem problem, Function<PrefetchingObjective, R> work) {
-        return LostObjectiveException.retrying(() -> useOnce(runId, agent, problem, work));
+        return new Supervisor(runId, agent).retrying(() -> useOnce(runId, agent, take(runId, agent, problem), work));
+    }
+
+    /** Does the same if the objective is loaded here. A lost one is not replaced, since the work needs the state that it held. */
+    static <R> Optional<R> useLoaded(String runId, int agent, Function<PrefetchingObjective, Optional<R>> work) {
+        AssignedGpu.ofTask();
+        return Optional.ofNullable(IDLE.remove(new Key(runId, agent)))
+                .flatMap(objective -> useOnce(runId, agent, objective, work));
     }
 
     /** Lets an agent answer with its objective. */
@@ -55,8 +62,8 @@ public final class ExecutorObjectives {
         });
     }
 
-    private static <R> R useOnce(String runId, int agent, Problem problem, Function<PrefetchingObjective, R> work) {
-        PrefetchingObjective objective = take(runId, agent, problem);
+    private static <R> R useOnce(
+            String runId, int agent, PrefetchingObjective objective, Function<PrefetchingObjective, R> work) {
         boolean sound = false;
         try {
             R result = work.apply(objective);
@@ -92,7 +99,9 @@ public final class ExecutorObjectives {
     private static PrefetchingObjective take(String runId, int agent, Problem problem) {
         AssignedGpu.ofTask();
         PrefetchingObjective idle = IDLE.remove(new Key(runId, agent));
-        return idle != null ? idle : new PrefetchingObjective(problem.open(agent), ComputeThreads.executor());
+        return idle != null
+                ? idle
+                : new PrefetchingObjective(new Supervisor(runId, agent).open(problem), ComputeThreads.executor());
     }
 
     private static void giveBack(String runId, int agent, PrefetchingObjective objective) {
@@ -104,6 +113,7 @@ public final class ExecutorObjectives {
     /** Frees all objectives of a run that live in this JVM; tells how many. */
     public static int close(String runId) {
         SteadyHeap.release();
+        Supervisor.forget(runId);
         int closed = 0;
         LAST_ROUND.keySet().removeIf(key -> key.runId.equals(runId));
         for (Key key : IDLE.keySet()) {

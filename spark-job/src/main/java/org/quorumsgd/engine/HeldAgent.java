@@ -1,6 +1,7 @@
 package org.quorumsgd.engine;
 
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
@@ -33,7 +34,7 @@ public record HeldAgent(String runId, Problem problem, int agent, long step) {
             AgentRules rules,
             boolean stays,
             ExecutorObjectives.Turn turn) {
-        return ExecutorObjectives.use(runId, agent, problem, objective -> {
+        Function<PrefetchingObjective, Optional<ExecutorObjectives.Timed<RoundResult>>> round = objective -> {
             objective.beginRound();
             long begin = System.nanoTime();
             return (from == null ? objective.held(step) : Optional.of(RoundResult.ofStart(from))).map(before -> {
@@ -53,15 +54,15 @@ public record HeldAgent(String runId, Problem problem, int agent, long step) {
                 }
                 return new ExecutorObjectives.Timed<>(result, seconds);
             });
-        });
+        };
+        return from == null
+                ? ExecutorObjectives.useLoaded(runId, agent, round)
+                : ExecutorObjectives.use(runId, agent, problem, round);
     }
 
     /** Answers with the state at the end of the last round. */
     public <R> Optional<R> answer(AgentQuestion<R> question) {
-        return ExecutorObjectives.use(
-                runId,
-                agent,
-                problem,
-                objective -> objective.held(step).map(last -> question.answer(last.state(), objective)));
+        return ExecutorObjectives.useLoaded(
+                runId, agent, objective -> objective.held(step).map(last -> question.answer(last.state(), objective)));
     }
 }

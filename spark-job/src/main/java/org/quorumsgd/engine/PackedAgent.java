@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
-import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.optimise.Optimiser;
 
@@ -18,7 +17,7 @@ import org.quorumsgd.optimise.Optimiser;
  * asked.
  */
 final class PackedAgent {
-    private final int index;
+    private final Supervisor supervisor;
     private final Problem problem;
     private final Executor threads;
     /** The end of all that it was asked so far, well or not. */
@@ -29,28 +28,27 @@ final class PackedAgent {
     /** That has it in hand. */
     private volatile @Nullable Thread at;
 
-    PackedAgent(int index, Problem problem, Executor threads) {
-        this.index = index;
+    PackedAgent(Supervisor supervisor, Problem problem, Executor threads) {
+        this.supervisor = supervisor;
         this.problem = problem;
         this.threads = threads;
     }
 
     /** Agents 0 to p - 1 on the threads of this JVM that compute. */
-    static List<PackedAgent> of(Problem problem, int agents) {
+    static List<PackedAgent> of(String runId, Problem problem, int agents) {
         Executor threads = ComputeThreads.ofRun();
         return IntStream.range(0, agents)
-                .mapToObj(agent -> new PackedAgent(agent, problem, threads))
+                .mapToObj(agent -> new PackedAgent(new Supervisor(runId, agent), problem, threads))
                 .toList();
     }
 
     int index() {
-        return index;
+        return supervisor.agent();
     }
 
     /** Lets it work once it has done what it was asked before; does not wait for it. */
     <R> CompletableFuture<R> let(Function<PrefetchingObjective, R> work) {
-        CompletableFuture<R> next =
-                idle.thenApplyAsync(nothing -> LostObjectiveException.retrying(() -> use(work)), threads);
+        CompletableFuture<R> next = idle.thenApplyAsync(nothing -> supervisor.retrying(() -> use(work)), threads);
         idle = next.handle((answer, failure) -> null);
         return next;
     }
@@ -85,7 +83,7 @@ final class PackedAgent {
             if (closed) {
                 throw new CancellationException("The run has ended");
             }
-            loaded = new PrefetchingObjective(problem.open(index), Runnable::run);
+            loaded = new PrefetchingObjective(supervisor.open(problem), Runnable::run);
             objective = loaded;
         }
         return loaded;
@@ -99,6 +97,7 @@ final class PackedAgent {
     /** Frees data and model when the work in hand is done: at once if there is none. */
     void close() {
         closed = true;
+        Supervisor.forget(supervisor.runId());
         PrefetchingObjective loaded = objective;
         if (loaded != null) {
             loaded.abort();

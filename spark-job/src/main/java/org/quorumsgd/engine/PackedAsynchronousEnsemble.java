@@ -48,7 +48,7 @@ public final class PackedAsynchronousEnsemble implements AsynchronousEnsemble {
         this.watch = new DeadlineWatch(told, labels.runId(), deadline, agents);
         this.works = new WorksUnderWay(watch);
         this.place = PlacedResult.here(problem);
-        this.agents = PackedAgent.of(problem, agents);
+        this.agents = PackedAgent.of(labels.runId(), problem, agents);
     }
 
     @Override

@@ -54,7 +54,7 @@ public final class PackedEnsemble implements Ensemble {
         this.labels = labels;
         this.watch = new DeadlineWatch(told, labels.runId(), deadline, agents);
         this.place = PlacedResult.here(problem);
-        this.agents = PackedAgent.of(problem, agents);
+        this.agents = PackedAgent.of(labels.runId(), problem, agents);
         this.states = new AtomicReferenceArray<>(agents);
     }
 

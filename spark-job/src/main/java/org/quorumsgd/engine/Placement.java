@@ -70,9 +70,20 @@ public final class Placement {
         return new Placement(agents, DEALT.getAndAdd(agents), new LivingExecutors(context, false));
     }
 
-    /** The same for long-lived tasks. They stay on a decommissioned executor, which would otherwise exit before its agents are saved. */
-    public static Placement ofStandingTasks(JavaSparkContext context, int agents) {
-        return new Placement(agents, DEALT.getAndAdd(agents), new LivingExecutors(context, true));
+    /**
+     * The same for long-lived tasks. They stay on a decommissioned executor, which would otherwise exit before its agents are saved.
+     *
+     * @param before the {@link #homes} before a restart, to which the agents return if they can; otherwise empty
+     */
+    public static Placement ofStandingTasks(JavaSparkContext context, int agents, List<String> before) {
+        Placement placement = new Placement(agents, DEALT.getAndAdd(agents), new LivingExecutors(context, true));
+        IntStream.range(0, before.size()).forEach(agent -> placement.homes[agent] = before.get(agent));
+        return placement;
+    }
+
+    /** Returns each agent's executor. */
+    public synchronized List<String> homes() {
+        return List.of(homes);
     }
 
     /** Returns the teams that so many agents would form on the executors that take tasks now. */

@@ -6,40 +6,40 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.spark.SparkContext;
-import org.apache.spark.SparkEnv;
-import org.apache.spark.rpc.RpcCallContext;
-import org.apache.spark.rpc.RpcEndpoint;
-import org.apache.spark.rpc.RpcEndpointRef;
-import org.apache.spark.rpc.RpcEnv;
-import org.apache.spark.util.RpcUtils;
-import scala.PartialFunction;
-import scala.reflect.ClassTag$;
-import scala.runtime.AbstractPartialFunction;
-import scala.runtime.BoxedUnit;
 
-/** Takes one reply from each agent, by Spark's own RPC, from work that outlasts its task. A reply consists of the JDK's classes, which that is sure to know. */
-public final class Replies implements RpcEndpoint, AutoCloseable {
+/** Takes one reply from each agent, from work that outlasts its task, and signs of its progress before that. */
+public final class Replies implements AutoCloseable {
     private static final long LOOK_MILLIS = 200;
 
     private final SparkContext context;
     private final String name = "quorum-replies-" + UUID.randomUUID();
-    private final RpcEndpointRef registered;
     private final Map<Integer, Object> received = new HashMap<>();
+    private final Endpoint endpoint;
 
-    public Replies(SparkContext context) {
+    /** @param progressed is called for every message */
+    public Replies(SparkContext context, Runnable progressed) {
         this.context = context;
-        this.registered = rpcEnv().setupEndpoint(name, this);
+        this.endpoint = new Endpoint(name, (sender, message) -> {
+            progressed.run();
+            if (message.length > 0) {
+                take((Integer) message[0], message[1]);
+            }
+            sender.reply(true);
+        });
     }
 
     public String name() {
         return name;
     }
 
-    /** Sends an agent's reply from its executor. */
+    /** Sends an agent's reply from its executor. It must consist of the JDK's classes. */
     public static void send(String name, int agent, Serializable reply) {
-        SparkEnv env = SparkEnv.get();
-        RpcUtils.makeDriverRef(name, env.conf(), env.rpcEnv())
-                .askSync(new Object[] {agent, reply}, ClassTag$.MODULE$.Any());
+        Endpoint.send(name, agent, reply);
+    }
+
+    /** Says that the work goes on, and fails if the driver no longer waits for it. */
+    public static void sendProgress(String name) {
+        Endpoint.send(name);
     }
 
     /** Waits for an agent's reply. There is none if its executor is lost first. */
@@ -55,35 +55,13 @@ public final class Replies implements RpcEndpoint, AutoCloseable {
                 && (context.isLocal() || context.getExecutorIds().contains(executor));
     }
 
-    private synchronized void take(Object[] message) {
-        received.put((Integer) message[0], message[1]);
+    private synchronized void take(int agent, Object reply) {
+        received.put(agent, reply);
         notifyAll();
     }
 
     @Override
-    public PartialFunction<Object, BoxedUnit> receiveAndReply(RpcCallContext sender) {
-        return new AbstractPartialFunction<>() {
-            @Override
-            public boolean isDefinedAt(Object message) {
-                return message instanceof Object[];
-            }
-
-            @Override
-            public BoxedUnit apply(Object message) {
-                take((Object[]) message);
-                sender.reply(true);
-                return BoxedUnit.UNIT;
-            }
-        };
-    }
-
-    @Override
-    public RpcEnv rpcEnv() {
-        return context.env().rpcEnv();
-    }
-
-    @Override
     public void close() {
-        rpcEnv().stop(registered);
+        endpoint.close();
     }
 }

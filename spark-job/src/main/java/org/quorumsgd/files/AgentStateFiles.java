@@ -21,12 +21,19 @@ public final class AgentStateFiles {
     /** Writes the state; the result maps file names to {@link QuorumHash}es of the vectors inside. */
     public static Map<String, String> write(Configuration hadoop, String directory, AgentState state)
             throws IOException {
+        return write(hadoop, directory, state, () -> {});
+    }
+
+    /** @param progressed is called after each slice */
+    public static Map<String, String> write(
+            Configuration hadoop, String directory, AgentState state, Runnable progressed) throws IOException {
         Path path = new Path(directory);
         FileSystem fileSystem = PlainFileSystem.of(path, hadoop);
         Map<String, String> hashes = new TreeMap<>();
         for (Map.Entry<String, Vector> vector : vectors(state).entrySet()) {
             hashes.put(
-                    vector.getKey(), VectorFile.write(fileSystem, new Path(path, vector.getKey()), vector.getValue()));
+                    vector.getKey(),
+                    VectorFile.write(fileSystem, new Path(path, vector.getKey()), vector.getValue(), progressed));
         }
         return hashes;
     }

@@ -5,6 +5,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -57,12 +58,24 @@ public final class Checkpoints {
     private String inUse = "";
 
     private Attempts.Write guard = () -> {};
+    private volatile long lastProgress = System.nanoTime();
 
     Checkpoints(FileSystem fileSystem, Path directory, String experimentSha256, int kept) {
         this.fileSystem = fileSystem;
         this.directory = directory;
         this.experimentSha256 = experimentSha256;
         this.kept = kept;
+    }
+
+    /** Returns whether a directory has a complete one. */
+    static boolean anyIn(FileSystem fileSystem, Path directory) throws IOException {
+        Checkpoints any = new Checkpoints(fileSystem, directory, "", 1);
+        for (Path checkpoint : any.newestFirst()) {
+            if (fileSystem.exists(new Path(checkpoint, STATE_SHA256))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Verifies the files of agents elsewhere than in this process. */
@@ -79,6 +92,15 @@ public final class Checkpoints {
     Checkpoints guardedBy(Attempts.Write check) {
         guard = check;
         return this;
+    }
+
+    /** Notes that a checkpoint's files are growing, on any thread. */
+    public void progressed() {
+        lastProgress = System.nanoTime();
+    }
+
+    public Duration sinceProgress() {
+        return Duration.ofNanos(System.nanoTime() - lastProgress);
     }
 
     /** An empty directory for a new checkpoint; nobody takes it for one before {@link #commit}. */
@@ -141,7 +163,8 @@ public final class Checkpoints {
         ofDriver.putAll(SelectionFormat.vectors(selection));
         for (Map.Entry<String, Vector> vector : ofDriver.entrySet()) {
             vectors.put(
-                    vector.getKey(), VectorFile.write(fileSystem, new Path(path, vector.getKey()), vector.getValue()));
+                    vector.getKey(),
+                    VectorFile.write(fileSystem, new Path(path, vector.getKey()), vector.getValue(), this::progressed));
         }
         CheckpointState written = StateFormat.write(state, steps, experimentSha256, vectors, rows)
                 .with(SelectionFormat.numbers(selection));

@@ -183,6 +183,10 @@ public final class RunDirectory {
         return fileSystem.exists(file(CHECKPOINTS));
     }
 
+    public boolean hasCompleteCheckpoint() throws IOException {
+        return Checkpoints.anyIn(fileSystem, file(CHECKPOINTS));
+    }
+
     /** Deletes all of them, as far as that goes; a finished run needs none. */
     public void clearCheckpoints() throws IOException {
         checkWriter();

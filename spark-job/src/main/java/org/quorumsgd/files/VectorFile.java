@@ -29,6 +29,11 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
 
     /** Answers with the vector's hash. */
     static String write(FileSystem fileSystem, Path file, Vector vector) throws IOException {
+        return write(fileSystem, file, vector, () -> {});
+    }
+
+    /** @param progressed is called after each slice */
+    static String write(FileSystem fileSystem, Path file, Vector vector, Runnable progressed) throws IOException {
         MessageDigest digest = QuorumHash.sha256();
         AtomicFile.write(fileSystem, file, out -> {
             digest.reset(); // of an attempt that failed
@@ -37,6 +42,7 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
                 for (int slice = 0; slice < Slices.count(vector.length()); slice++) {
                     Npy.append(new DigestOutputStream(out, digest), Slices.of(vector, slice));
                     arrays.reuse();
+                    progressed.run();
                 }
             }
         });

@@ -13,6 +13,7 @@ import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.apache.spark.sql.Dataset;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.event.RoundCompleted;
 import org.quorumsgd.event.RunStarted;
 import org.quorumsgd.run.RoundsTable;
@@ -23,6 +24,8 @@ import org.quorumsgd.session.Listening;
  * them. The thread inherits the caller's job group and tags.
  */
 public final class BackgroundFit {
+    private static final double SECONDS_TO_ESTIMATE = 20;
+    private static final double LONG_SECONDS = 600;
     private static final ThreadLocal<@Nullable BackgroundFit> OF_THREAD = new ThreadLocal<>();
 
     private final FutureTask<Object> task;
@@ -32,6 +35,9 @@ public final class BackgroundFit {
     private volatile long plannedRounds;
     private volatile @Nullable RoundCompleted lastRound;
     private volatile double validationLoss = Double.NaN;
+
+    /** The warning for a long fit, until it is given. */
+    private volatile @Nullable String ifLong;
 
     /** Starts the fit. */
     public BackgroundFit(Estimator<?> estimator, Dataset<?> rows) {
@@ -70,6 +76,12 @@ public final class BackgroundFit {
         return fit == null ? System.err::println : fit.notes::add;
     }
 
+    /** Warns once if the pace of the rounds shows that the fit is long. */
+    BackgroundFit warningIfLong(@Nullable String warning) {
+        ifLong = warning;
+        return this;
+    }
+
     /** Returns the next line for the user, or null if there is none yet. */
     public @Nullable String nextNote() {
         return notes.poll();
@@ -80,6 +92,14 @@ public final class BackgroundFit {
             plannedRounds = started.rounds();
         } else if (event instanceof RoundCompleted round && round.runId().equals(runId)) {
             lastRound = round;
+            double seconds = round.value(RoundsTable.WALL_SECONDS);
+            String warning = ifLong;
+            if (warning != null
+                    && seconds >= SECONDS_TO_ESTIMATE
+                    && seconds * Math.max(1.0, (double) plannedRounds / round.round()) >= LONG_SECONDS) {
+                ifLong = null;
+                notes.add(Notice.warning(warning).toString());
+            }
             if (!Double.isNaN(round.value(RoundsTable.VALIDATION_LOSS))) {
                 validationLoss = round.value(RoundsTable.VALIDATION_LOSS);
             }

@@ -33,7 +33,7 @@ final class EstimatorFit {
         this.estimator = estimator;
         this.classes = classes;
         this.columns = FitColumns.of(estimator, rows.schema());
-        this.fit = new Fit(rows.sparkSession(), Fit.newId(estimator.uid()), text(Keys.OUTPUT_DIR));
+        this.fit = new Fit(rows.sparkSession(), Fit.newId(estimator.uid()), text(Keys.OUTPUT_DIR), false);
         this.view = fit.id.replaceAll("\\W", "_");
     }
 

@@ -17,6 +17,7 @@ import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
 import org.quorumsgd.plan.Request;
@@ -38,9 +39,17 @@ final class Fit {
     final org.apache.hadoop.conf.Configuration hadoop;
     private final Optional<String> outputDir;
     private final List<Closeable> cleanUps = new ArrayList<>();
+    private final boolean isResumable;
 
-    /** @param outputDir where the run is kept */
-    Fit(SparkSession session, String id, Optional<String> outputDir) {
+    /** Whether the run has ended early, and has left checkpoints from which it can go on. */
+    private volatile boolean isLeftToResume;
+
+    /**
+     * @param outputDir where the run is kept
+     * @param isResumable whether the estimator can continue a run
+     */
+    Fit(SparkSession session, String id, Optional<String> outputDir, boolean isResumable) {
+        this.isResumable = isResumable;
         this.id = id;
         this.outputDir = outputDir;
         // What a command caches for its runs is keyed by its Hadoop configuration, so each fit has its own.
@@ -92,12 +101,35 @@ final class Fit {
             Dataset<Row> table = training.register(rows, view);
             try (Closeable all = () -> IOUtils.close(cleanUps.toArray(Closeable[]::new))) {
                 if (outputDir.isEmpty()) {
-                    temporary(output());
+                    TemporaryRun temporary = new TemporaryRun(output().getFileSystem(hadoop), output());
+                    atEnd(() -> {
+                        if (isLeftToResume) {
+                            temporary.closeWith(rows.sparkSession().sparkContext());
+                        } else {
+                            temporary.close();
+                        }
+                    });
                 }
                 complete(training, planner.plan(preparation.of(planner, table)));
                 return reader.read(new Path(output(), id).toString(), hadoop);
             }
         });
+    }
+
+    boolean isKept() {
+        return outputDir.isPresent();
+    }
+
+    boolean isLeftToResume() {
+        return isLeftToResume;
+    }
+
+    private boolean hasCheckpoint() {
+        try {
+            return RunDirectory.open(hadoop, output().toString(), id).hasCompleteCheckpoint();
+        } catch (IOException | InvalidInputException e) {
+            return false;
+        }
     }
 
     private void complete(GuestTraining training, PlannedRun run) throws IOException {
@@ -106,9 +138,18 @@ final class Fit {
                     "Invalid resume: " + id + " (expected a run that has not finished; QuorumTorchModel.load opens "
                             + new Path(output(), id) + ")");
         }
-        ExitCode end = training.launch(run);
-        if (end == ExitCode.INTERRUPTED) {
-            throw new CancellationException();
+        if (isResumable && isKept()) {
+            training.saveOnStop();
+        }
+        ExitCode end;
+        try {
+            end = training.launch(run);
+            if (end == ExitCode.INTERRUPTED) {
+                throw new CancellationException();
+            }
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            isLeftToResume = isResumable && (isKept() || !training.isCancelledBy(e)) && hasCheckpoint();
+            throw e;
         }
         if (end != ExitCode.DONE) {
             throw new IllegalStateException("Training has " + end.name().toLowerCase(Locale.ROOT) + ": "

@@ -26,7 +26,6 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Setting;
 import org.quorumsgd.plan.FitRequest;
 import org.quorumsgd.plan.Request;
-import org.quorumsgd.python.PythonException;
 import org.quorumsgd.reading.TableOpener;
 
 /** The {@link Fit} of the Python estimator {@code QuorumTorch}, for which alone it is public. */
@@ -58,7 +57,7 @@ public final class PythonFit {
         Optional<String> outputDir =
                 Optional.of(Keys.OUTPUT_DIR.name()).filter(given::hasPath).map(given::getString);
         this.code = code;
-        this.fit = new Fit(rows.sparkSession(), resume != null ? resume : Fit.newId(uid), outputDir);
+        this.fit = new Fit(rows.sparkSession(), resume != null ? resume : Fit.newId(uid), outputDir, true);
         this.resumes = resume != null;
         check(rows, outputDir.isPresent(), validationColumn);
         List<Setting> source = new ArrayList<>(List.of(
@@ -106,14 +105,27 @@ public final class PythonFit {
     /** Starts the fit, whose result is a {@link PythonRun}. */
     public BackgroundFit start() {
         return new BackgroundFit(
-                rows.sparkSession().sparkContext(),
-                () -> fit.run(
-                        rows,
-                        TableOpener.DATA_FRAME,
-                        configuration,
-                        (planner, view) -> planner.withAgents(
-                                request(), view.sparkSession().sparkContext()),
-                        PythonRun::read));
+                        rows.sparkSession().sparkContext(),
+                        () -> fit.run(
+                                rows,
+                                TableOpener.DATA_FRAME,
+                                configuration,
+                                (planner, view) -> planner.withAgents(
+                                        request(), view.sparkSession().sparkContext()),
+                                PythonRun::read))
+                .warningIfLong(
+                        fit.isKept()
+                                ? null
+                                : "This fit is long, but has no output_dir, so its checkpoints end with the Spark application. With output_dir and resume, it could continue after a loss of the driver");
+    }
+
+    /** Returns the directory with the checkpoints of a fit that has ended early, in which {@link #id} can be resumed; otherwise null. */
+    public @Nullable String leftToResume() {
+        return fit.isLeftToResume() ? fit.output().toString() : null;
+    }
+
+    public String id() {
+        return fit.id;
     }
 
     private Request request() throws IOException {
@@ -129,9 +141,7 @@ public final class PythonFit {
     /** Returns the text of a failure that the user's code or its worker has caused, with Python's traceback; otherwise null. */
     public static @Nullable String failure(Throwable thrown) {
         return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-                .filter(cause -> cause instanceof PythonException
-                        || cause instanceof LostObjectiveException
-                        || cause instanceof InvalidInputException)
+                .filter(cause -> cause instanceof LostObjectiveException || cause instanceof InvalidInputException)
                 .map(Throwable::getMessage)
                 .findFirst()
                 .orElse(null);

@@ -7,7 +7,11 @@ import java.util.List;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkContext;
+import org.apache.spark.scheduler.SparkListener;
+import org.apache.spark.scheduler.SparkListenerApplicationEnd;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** What a fit writes only for itself, with its checkpoints. It is deleted on closing, when the JVM exits, and on a local disk even if the JVM is killed. */
 final class TemporaryRun implements Closeable {
@@ -38,6 +42,25 @@ final class TemporaryRun implements Closeable {
         } catch (IOException noShell) {
             return null;
         }
+    }
+
+    /** Keeps it until the application ends. */
+    void closeWith(SparkContext application) throws IOException {
+        if (application.isStopped()) {
+            close();
+            return;
+        }
+        application.addSparkListener(new SparkListener() {
+            @Override
+            public void onApplicationEnd(SparkListenerApplicationEnd end) {
+                try {
+                    close();
+                } catch (IOException e) {
+                    LoggerFactory.getLogger(TemporaryRun.class)
+                            .warn("Could not delete {}: {}", directory, e.getMessage());
+                }
+            }
+        });
     }
 
     @Override

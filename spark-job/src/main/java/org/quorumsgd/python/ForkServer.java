@@ -106,7 +106,7 @@ final class ForkServer {
             send("fork");
             address = process.messages().read(ForkedProcess.Address.class);
         } catch (IOException e) {
-            throw fail(process.lost());
+            throw fail(process.lost(""));
         } catch (InvalidInputException | PythonException e) {
             throw fail(e);
         }

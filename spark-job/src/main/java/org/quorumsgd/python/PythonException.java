@@ -3,9 +3,10 @@ package org.quorumsgd.python;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorumsgd.agent.LostObjectiveException;
 
-/** An exception of the user's Python code. Its message is Python's own traceback. */
-public final class PythonException extends RuntimeException {
+/** An exception of the user's Python code, which ends its worker. Its message ends with Python's own traceback. */
+public final class PythonException extends LostObjectiveException {
     private static final long serialVersionUID = 1L;
 
     PythonException(String traceback) {

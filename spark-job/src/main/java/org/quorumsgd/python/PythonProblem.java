@@ -86,9 +86,4 @@ public record PythonProblem(
     public Objective open(int agent) {
         return Worker.start(interpreter, trial.id(), worker -> new PythonObjective(this, agent, worker));
     }
-
-    @Override
-    public boolean wouldRecur(RuntimeException failure) {
-        return failure instanceof PythonException || failure instanceof InvalidInputException;
-    }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;
@@ -14,6 +15,7 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.engine.Supervisor;
 
 /** Runs work before or after training in Spark tasks. */
 final class Tasks {
@@ -86,23 +88,39 @@ final class Tasks {
 
     private static <T> Answer<T> here(
             Interpreter interpreter, @Nullable UUID trial, int task, String rows, Work<T> work) {
+        Supervisor supervisor = new Supervisor(UUID.randomUUID().toString(), Supervisor.NO_AGENT);
+        Supplier<Answer<T>> attempt = () -> supervisor.supervising(() -> Worker.start(interpreter, trial, worker -> {
+            T result = work.in(worker, task);
+            if (trial == null || !ReadyWorker.keep(trial, worker)) {
+                worker.close();
+            }
+            return new Answer<>(result, List.of());
+        }));
         try {
-            return Worker.start(interpreter, trial, worker -> {
-                T result = work.in(worker, task);
-                if (trial == null || !ReadyWorker.keep(trial, worker)) {
-                    worker.close();
-                }
-                return new Answer<>(result, List.of());
-            });
+            // Before training, an exception is nearly always a mistake in the model, and costs no work.
+            return supervisor.retrying(trial == null ? attempt : () -> rejecting(rows, attempt));
         } catch (InvalidInputException e) {
             return new Answer<>(null, e.problems());
         } catch (PythonException e) {
-            String first = "Invalid model: "
-                    + e.getMessage().lines().reduce((before, last) -> last).orElse("")
-                    + " (expected code that runs on the " + rows + ")";
-            return new Answer<>(
-                    null,
-                    Stream.concat(Stream.of(first), e.getMessage().lines()).toList());
+            return rejected(rows, e);
+        } finally {
+            Supervisor.forget(supervisor.runId());
         }
+    }
+
+    private static <T> Answer<T> rejecting(String rows, Supplier<Answer<T>> attempt) {
+        try {
+            return attempt.get();
+        } catch (PythonException e) {
+            return rejected(rows, e);
+        }
+    }
+
+    private static <T> Answer<T> rejected(String rows, PythonException e) {
+        String first = "Invalid model: "
+                + e.getMessage().lines().reduce((before, last) -> last).orElse("")
+                + " (expected code that runs on the " + rows + ")";
+        return new Answer<>(
+                null, Stream.concat(Stream.of(first), e.getMessage().lines()).toList());
     }
 }

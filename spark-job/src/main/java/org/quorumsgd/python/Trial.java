@@ -30,6 +30,7 @@ import org.quorumsgd.resources.Machine;
 import org.quorumsgd.run.Safetensors;
 import org.quorumsgd.sharding.DriverVector;
 import org.quorumsgd.sharding.ShardsLostException;
+import org.quorumsgd.sharding.SliceId;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -188,7 +189,7 @@ public record Trial(
                 }
             }
         } finally {
-            groups.forEach(group -> context.env().blockManager().master().removeRdd(group, false));
+            groups.forEach(group -> SliceId.free(context.env().blockManager().master(), group, false));
         }
     }
 
@@ -204,6 +205,7 @@ public record Trial(
     /** Names the model with the first agent's initial values, and returns the seed of the run, which the model may have chosen. */
     private static long begin(
             Worker worker, Configuration configuration, Open open, PythonCode code, PythonCode.Run run) {
+        worker.watch(configuration);
         long seed = configuration.value(Keys.SEED);
         build(worker, seed, code, run, 0);
         if (open.seed) {

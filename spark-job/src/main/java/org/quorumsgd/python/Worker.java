@@ -16,8 +16,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.DataFile;
 import org.quorumsgd.disk.FileVector;
+import org.quorumsgd.engine.Supervisor;
 import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
 
@@ -30,6 +33,12 @@ final class Worker implements AutoCloseable {
     private final Messages messages;
     private final Optional<String> gpu;
     private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    private volatile @Nullable HangWatch watch;
+    private volatile boolean isAwaited;
+
+    /** What has ended the process. Every later call reports it too. */
+    private volatile @Nullable RuntimeException failure;
 
     private Worker(Interpreter interpreter) {
         gpu = WorkerGpus.take(interpreter.gpus());
@@ -62,6 +71,14 @@ final class Worker implements AutoCloseable {
         }
     }
 
+    /** Lets the current {@link Supervisor} watch it from now on, in place of an earlier one. */
+    synchronized void watch(Configuration configuration) {
+        Optional.ofNullable(watch).ifPresent(HangWatch::close);
+        HangWatch next = new HangWatch(process, configuration, () -> isAwaited, hang -> failure = hang);
+        watch = next;
+        send("watch", next.lookSeconds, next.supervisor.agent() == Supervisor.NO_AGENT ? null : next.whose());
+    }
+
     /** Calls a function without waiting for it. If it fails, a later call throws. */
     synchronized void send(String function, @Nullable Object... arguments) {
         if (Stream.of(arguments).anyMatch(StoredVector.class::isInstance)) {
@@ -74,10 +91,13 @@ final class Worker implements AutoCloseable {
     /** Does the same, but the call begins now, and not with the next one that is awaited. */
     synchronized void begin(String function) {
         send(function);
+        isAwaited = true;
         try {
             messages.flush();
         } catch (IOException e) {
             throw broken();
+        } finally {
+            isAwaited = false;
         }
     }
 
@@ -140,23 +160,32 @@ final class Worker implements AutoCloseable {
     }
 
     private void write(String function, boolean answered, @Nullable Object... arguments) {
-        if (isClosed.get()) {
+        if (isClosed.get() || failure != null) {
             throw lost();
         }
+        isAwaited = true;
         try {
             messages.write(function, answered, arguments);
         } catch (IOException e) {
             throw broken();
+        } finally {
+            isAwaited = false;
         }
     }
 
     private <T> T read(Class<T> type) {
+        isAwaited = true;
         try {
             return messages.read(type);
+        } catch (PythonException | InvalidInputException e) {
+            failure = e;
+            throw e;
         } catch (com.fasterxml.jackson.core.JacksonException e) {
             throw new UncheckedIOException(e);
         } catch (IOException e) {
             throw lost();
+        } finally {
+            isAwaited = false;
         }
     }
 
@@ -166,7 +195,14 @@ final class Worker implements AutoCloseable {
     }
 
     private RuntimeException lost() {
-        return isClosed.get() ? new CancellationException("The Python worker was stopped") : process.lost();
+        if (isClosed.get()) {
+            return new CancellationException("The Python worker was stopped");
+        }
+        RuntimeException known = Optional.ofNullable(failure)
+                .orElseGet(() -> process.lost(
+                        Optional.ofNullable(watch).map(HangWatch::whose).orElse("")));
+        failure = known;
+        return known;
     }
 
     boolean isAlive() {
@@ -177,6 +213,7 @@ final class Worker implements AutoCloseable {
     @Override
     public void close() {
         if (!isClosed.getAndSet(true)) {
+            Optional.ofNullable(watch).ifPresent(HangWatch::close);
             process.kill();
             gpu.ifPresent(WorkerGpus::giveBack);
         }

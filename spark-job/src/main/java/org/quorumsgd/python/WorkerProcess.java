@@ -1,10 +1,7 @@
 package org.quorumsgd.python;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.quorumsgd.agent.LostObjectiveException;
@@ -16,22 +13,19 @@ import org.slf4j.LoggerFactory;
 final class WorkerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerProcess.class);
     private static final String GREETING = "quorum worker";
-    private static final int KEPT_LINES = 20;
     private static final int EXIT_SECONDS = 5;
     private static final int KILLED = 137;
 
     private final String executable;
     private final Process process;
     private final Messages messages;
-    private final Thread printer = new Thread(this::print, "quorum-python-output");
-    private final Deque<String> lastLines = new ArrayDeque<>();
+    private final WorkerOutput output;
 
     private WorkerProcess(ProcessBuilder command, Process process) {
         this.executable = command.command().get(0);
         this.process = process;
         messages = new Messages(process.getInputStream(), process.getOutputStream());
-        printer.setDaemon(true);
-        printer.start();
+        output = new WorkerOutput(process);
     }
 
     /** Returns a new worker, from a {@link ForkServer} if the command asks for that. */
@@ -55,7 +49,7 @@ final class WorkerProcess {
                             + " (expected an executable on every executor; spark.pyspark.python or PYSPARK_PYTHON names it)");
         }
         if (!started.greets()) {
-            RuntimeException lost = started.lost();
+            RuntimeException lost = started.lost("");
             started.kill();
             throw lost;
         }
@@ -95,40 +89,41 @@ final class WorkerProcess {
         return process.isAlive();
     }
 
-    /** Returns the exception for a worker whose pipes have broken. */
-    RuntimeException lost() {
+    long progress() {
+        return output.progress();
+    }
+
+    String stall() {
+        return output.stall(process.pid());
+    }
+
+    /** Kills it with all its children, which may be stopped, and which would keep its pipes open. */
+    void killAll() {
+        List<ProcessHandle> children = process.descendants().toList();
+        process.toHandle().destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /**
+     * Returns the exception for a worker whose pipes have broken.
+     *
+     * @param whose is empty, or names the agent after a space
+     */
+    LostObjectiveException lost(String whose) {
+        List<String> lastLines = List.of();
         try {
             process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
-            printer.join(TimeUnit.SECONDS.toMillis(EXIT_SECONDS));
+            lastLines = output.lastLines(TimeUnit.SECONDS.toMillis(EXIT_SECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        String message = "The Python worker " + process.pid() + " (" + executable + ") ended unexpectedly";
+        String message = "The Python worker " + process.pid() + " (" + executable + ")" + whose + " ended unexpectedly";
         if (!process.isAlive()) {
             message += " with exit code " + process.exitValue()
                     + (process.exitValue() == KILLED ? "; it was killed, perhaps for lack of memory" : "");
         }
         LOG.warn(message);
-        synchronized (lastLines) {
-            return new LostObjectiveException(
-                    message + (lastLines.isEmpty() ? "" : ". Its last output:\n" + String.join("\n", lastLines)));
-        }
-    }
-
-    /** Passes on what the user's code prints, as pyspark does. */
-    private void print() {
-        try (BufferedReader output = process.errorReader(StandardCharsets.UTF_8)) {
-            for (String line = output.readLine(); line != null; line = output.readLine()) {
-                System.err.println(line);
-                synchronized (lastLines) {
-                    lastLines.add(line);
-                    if (lastLines.size() > KEPT_LINES) {
-                        lastLines.remove();
-                    }
-                }
-            }
-        } catch (IOException e) {
-            LOG.debug("The output of a Python worker has ended", e);
-        }
+        return new LostObjectiveException(
+                message + (lastLines.isEmpty() ? "" : "\nIts last output:\n" + String.join("\n", lastLines)));
     }
 }

@@ -23,17 +23,24 @@ final class BackgroundCheckpoint {
     /** A cancelled run waits so long for its writers, which would otherwise recreate a directory that it deletes. */
     private static final long CANCELLED_SECONDS = 30;
 
-    /** A checkpoint that takes longer is given up. */
-    private static final long LONGEST_SECONDS = 3600;
+    /** One that makes no progress for so many floors of the deadline is given up. */
+    private static final int FLOORS_TO_HANG = 10;
 
+    /** When the run stood where it is saved. */
+    final long begin = System.nanoTime();
+
+    private final Checkpoints checkpoints;
+    private final double patienceSeconds;
     private final Exchange exchange;
     private final int rounds;
-    private final long begin = System.nanoTime();
     private final FutureTask<Long> writing;
 
     /** Takes the copies, and starts the writers. */
-    BackgroundCheckpoint(Checkpoints checkpoints, Exchange exchange, RunTables tables, Selection selection)
+    BackgroundCheckpoint(
+            Checkpoints checkpoints, Exchange exchange, RunTables tables, Selection selection, double floorSeconds)
             throws IOException {
+        this.checkpoints = checkpoints;
+        this.patienceSeconds = FLOORS_TO_HANG * Math.max(1, floorSeconds);
 
         LoopState state = (LoopState) exchange.loop().state();
         long step = exchange.loop().step();
@@ -41,7 +48,7 @@ final class BackgroundCheckpoint {
         this.rounds = state.rounds();
         String begun = checkpoints.begin(rounds);
         Map<String, String> rows = tables.save(rounds);
-        Replies replies = new Replies(SparkContext$.MODULE$.getActive().get());
+        Replies replies = new Replies(SparkContext$.MODULE$.getActive().get(), checkpoints::progressed);
         List<String> executors;
         try {
             executors = exchange.beginSavingAgents(begun, replies.name());
@@ -49,6 +56,7 @@ final class BackgroundCheckpoint {
             replies.close();
             throw e;
         }
+        checkpoints.progressed();
         List<Vector> needed = new ArrayList<>(selection.parameters());
         needed.addAll(state.vectors());
         exchange.retainForCheckpoint(needed);
@@ -92,7 +100,7 @@ final class BackgroundCheckpoint {
     }
 
     private long remainingNanos() {
-        return TimeUnit.SECONDS.toNanos(LONGEST_SECONDS) - (System.nanoTime() - begin);
+        return (long) (patienceSeconds * 1e9) - checkpoints.sinceProgress().toNanos();
     }
 
     /**
@@ -103,7 +111,7 @@ final class BackgroundCheckpoint {
     long await() throws IOException {
         try {
             try {
-                return writing.get(remainingNanos(), TimeUnit.NANOSECONDS);
+                return awaitWhileProgressing();
             } catch (InterruptedException cancelled) {
                 try {
                     return writing.get(CANCELLED_SECONDS, TimeUnit.SECONDS);
@@ -115,9 +123,21 @@ final class BackgroundCheckpoint {
             throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
         } catch (InterruptedException | TimeoutException e) {
             writing.cancel(true);
-            throw new IOException("Its writers have not finished", e);
+            throw new IOException("Its writers make no progress", e);
         } finally {
             exchange.retainForCheckpoint(List.of());
+        }
+    }
+
+    private long awaitWhileProgressing() throws InterruptedException, ExecutionException, TimeoutException {
+        while (true) {
+            try {
+                return writing.get(remainingNanos(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                if (remainingNanos() <= 0) {
+                    throw e;
+                }
+            }
         }
     }
 }

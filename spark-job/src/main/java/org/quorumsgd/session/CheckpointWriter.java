@@ -28,7 +28,10 @@ final class CheckpointWriter implements AutoCloseable {
     private final Exchange exchange;
     private final TrainingLoop loop;
     private final int everyRounds;
+    private final double floorSeconds;
     private final CheckpointTimer timer;
+    private final Restarts restarts;
+    private final boolean followsFaults;
     private final Departures departures;
     /** The executors that have announced their end since the last checkpoint. */
     private final List<String> leaving = new ArrayList<>();
@@ -45,6 +48,7 @@ final class CheckpointWriter implements AutoCloseable {
             Experiment experiment,
             Home home,
             RunClock clock,
+            Restarts restarts,
             boolean hasResumed) {
         Configuration configuration = experiment.configuration();
         this.clock = clock;
@@ -57,14 +61,19 @@ final class CheckpointWriter implements AutoCloseable {
         this.checkpoints = checkpoints;
         this.exchange = exchange;
         this.loop = exchange.loop();
+        this.floorSeconds = configuration.value(Keys.DEADLINE_FLOOR_SECONDS);
         this.everyRounds = configuration.value(Keys.CHECKPOINT_EVERY_ROUNDS);
-        this.timer = new CheckpointTimer(configuration.value(Keys.CHECKPOINT_EVERY_SECONDS));
+        this.timer = restarts.timer(new CheckpointTimer(configuration.value(Keys.CHECKPOINT_EVERY_SECONDS)));
+        this.restarts = restarts;
+        this.followsFaults = !configuration.states(Keys.CHECKPOINT_EVERY_SECONDS);
         this.departures = new Departures(home::isLeaving);
         this.lastSaved = loop.rounds();
+        timer.restart();
+        restarts.trainsFrom(lastSaved);
         if (writesInBackground
                 && !hasResumed
                 && configuration.behaviour().has(BehaviourChange.LEAN_LARGE_MODELS)
-                && !configuration.states(Keys.CHECKPOINT_EVERY_SECONDS)) {
+                && followsFaults) {
             timer.expect(experiment.workload().workers().orElseThrow().checkpointBytes());
         }
     }
@@ -81,7 +90,8 @@ final class CheckpointWriter implements AutoCloseable {
         if (pending != null && pending.isDone()) {
             awaitPending();
         }
-        if (loop.rounds() % everyRounds == 0 || (pending == null && timer.isDue()) || !announced.isEmpty()) {
+        boolean isDue = followsFaults ? timer.isDue(restarts.secondsBetweenFaults()) : timer.isDue();
+        if (loop.rounds() % everyRounds == 0 || (pending == null && isDue) || !announced.isEmpty()) {
             clock.during(RunClock.Part.CHECKPOINTS, () -> {
                 if (writesInBackground && leaving.isEmpty()) {
                     begin(tables, selection);
@@ -96,7 +106,7 @@ final class CheckpointWriter implements AutoCloseable {
             leaving.clear();
             LOG.warn("Wrote a checkpoint after round {}, because executors are leaving: {}", lastSaved, executors);
             if (exchange.store() != VectorStore.HEAP) {
-                throw new ShardsLostException("Executors with slices are leaving: " + executors);
+                throw ShardsLostException.planned("Executors are decommissioned: " + executors);
             }
         }
     }
@@ -126,9 +136,9 @@ final class CheckpointWriter implements AutoCloseable {
     private void begin(RunTables tables, Selection selection) {
         awaitPending();
         try {
-            pending = new BackgroundCheckpoint(checkpoints, exchange, tables, selection);
+            pending = new BackgroundCheckpoint(checkpoints, exchange, tables, selection, floorSeconds);
         } catch (IOException e) {
-            discard(loop.rounds(), e);
+            discard(loop.rounds(), 0, e);
         }
     }
 
@@ -139,15 +149,17 @@ final class CheckpointWriter implements AutoCloseable {
             try {
                 timer.wrote(written.await());
                 lastSaved = written.rounds();
+                restarts.saved(lastSaved, written.begin);
             } catch (IOException e) {
-                discard(written.rounds(), e);
+                discard(written.rounds(), System.nanoTime() - written.begin, e);
             }
         }
     }
 
-    private void discard(int rounds, IOException failure) {
+    /** @param nanos that the attempt took; a long one postpones the next */
+    private void discard(int rounds, long nanos, IOException failure) {
         checkpoints.discard(rounds);
-        timer.wrote(0);
+        timer.wrote(nanos);
         warn(rounds, failure);
     }
 
@@ -168,6 +180,7 @@ final class CheckpointWriter implements AutoCloseable {
             Map<String, String> vectors = exchange.saveAgents(begun);
             checkpoints.commit(begun, loop.step(), loop.state(), selection, vectors, tables.save(loop.rounds()));
             lastSaved = loop.rounds();
+            restarts.saved(lastSaved, System.nanoTime());
         } catch (IOException e) {
             checkpoints.discard(loop.rounds());
             throw e;

@@ -11,6 +11,8 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.files.NextSteps;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
+import org.quorumsgd.run.Faults;
+import org.quorumsgd.run.Restart;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
 
@@ -88,6 +90,12 @@ final class ClosingText {
         add("examples/s", summary.imagesPerSecond(), "%,.0f");
         add("overhead", summary.overheadFraction(), "%.3f of the rounds' wall time");
         add("evaluation", summary.evaluationFraction(), "%.3f of the wall time");
+        Faults faults = summary.faults();
+        if (faults != null && !faults.restarts().isEmpty()) {
+            double lost =
+                    faults.restarts().stream().mapToDouble(Restart::lostSeconds).sum();
+            add("restarts", faults.restarts().size() + ", which lost " + Progress.duration(lost) + " of work", "%s");
+        }
         add("mean staleness", summary.meanStaleness(), "%.3f");
         add("implicit momentum", summary.implicitMomentum(), "%.3f");
         add("quorum SHA-256", summary.quorumSha256(), "%s");

@@ -22,6 +22,7 @@ import org.quorumsgd.files.WriterMark;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.sharding.Residents;
 import org.quorumsgd.sharding.ShardedEnsemble;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +57,7 @@ record DriverHome(JavaSparkContext context) implements Home {
     }
 
     @Override
-    public Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage) {
+    public Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage, Residents residents) {
         // A directory of its own for each attempt: the numbers of RDDs begin anew in each application.
         String own = new Path(lineage, UUID.randomUUID().toString()).toString();
         return Ensembles.of(
@@ -64,7 +65,8 @@ record DriverHome(JavaSparkContext context) implements Home {
                 labels,
                 plan.experiment(),
                 plan.placement(),
-                context.isLocal() ? Optional.empty() : Optional.of(own));
+                context.isLocal() ? Optional.empty() : Optional.of(own),
+                residents);
     }
 
     private boolean isShared(Path directory) {

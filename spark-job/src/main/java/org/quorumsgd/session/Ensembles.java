@@ -13,6 +13,7 @@ import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.preflight.ChosenPlacement;
+import org.quorumsgd.sharding.Residents;
 
 /** Makes the agents of a run, wherever they live. */
 public interface Ensembles {
@@ -23,11 +24,22 @@ public interface Ensembles {
             Experiment experiment,
             ChosenPlacement placement,
             Optional<String> lineage) {
+        return of(context, labels, experiment, placement, lineage, new Residents(false));
+    }
+
+    /** Does the same for a run that may restart. */
+    static Ensembles of(
+            JavaSparkContext context,
+            JobLabels labels,
+            Experiment experiment,
+            ChosenPlacement placement,
+            Optional<String> lineage,
+            Residents residents) {
         Optional<String> cutDirectory =
                 Optional.ofNullable(context.getCheckpointDir().orNull()).or(() -> lineage);
         return switch (placement.place()) {
             case DRIVER -> new PackedEnsembles(context.sc().listenerBus()::post, labels, experiment);
-            case SHARDS -> new ShardedEnsembles(context, labels, experiment);
+            case SHARDS -> new ShardedEnsembles(context, labels, experiment, residents);
             case TASKS, ONE_TASK -> new SparkEnsembles(context, labels, experiment, cutDirectory);
         };
     }

@@ -3,12 +3,13 @@ package org.quorumsgd.session;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.resources.ClusterSize;
 
-/** Cancels the jobs that have waited too long without any executor. Spark itself would wait for ever. */
+/** Ends the wait of jobs that have been too long without any executor. Spark itself would wait for ever. */
 final class ExecutorTimeout implements AutoCloseable {
     private static final String KEY = SparkApplication.EXECUTOR_TIMEOUT;
 
@@ -19,11 +20,27 @@ final class ExecutorTimeout implements AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
+    private final Runnable expired;
     private long waitedSeconds;
 
-    /** @param limitSeconds 0 for none */
-    @SuppressWarnings("FutureReturnValueIgnored") // it ends with the clock
+    /** Cancels all jobs then. */
     ExecutorTimeout(SparkContext context, long limitSeconds) {
+        this(context, limitSeconds, context.conf().get(KEY, ""), why -> {
+            for (int job : context.statusTracker().getActiveJobIds()) {
+                context.cancelJob(job, "because " + why);
+            }
+        });
+    }
+
+    /**
+     * @param limitSeconds 0 for none
+     * @param stated the limit as the user wrote it
+     * @param expired is told the cause, every second from then on
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // it ends with the clock
+    ExecutorTimeout(SparkContext context, long limitSeconds, String stated, Consumer<String> expired) {
+        this.expired = () -> expired.accept("no executor has started within " + KEY + " = " + stated
+                + ". Check the executors' image, their size, and the queue or quota");
         this.context = context;
         this.limitSeconds = limitSeconds;
         if (limitSeconds > 0 && !context.isLocal()) {
@@ -46,13 +63,7 @@ final class ExecutorTimeout implements AutoCloseable {
         if (!ClusterSize.running(context).isEmpty()) {
             waitedSeconds = 0;
         } else if (jobs.length > 0 && ++waitedSeconds >= limitSeconds) {
-            for (int job : jobs) {
-                context.cancelJob(
-                        job,
-                        "because no executor has started within " + KEY + " = "
-                                + context.conf().get(KEY)
-                                + ". Check the executors' image, their size, and the queue or quota");
-            }
+            expired.run();
         }
     }
 

@@ -15,18 +15,21 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.OutputPlace;
+import org.quorumsgd.engine.Cancellation;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.engine.StandInJob;
 import org.quorumsgd.engine.UnlimitedResults;
@@ -39,7 +42,8 @@ import scala.Tuple2;
  * Training inside the Spark application of a caller, such as the program that calls {@code fit}.
  *
  * <p>It runs on a thread and in a SQL session of its own. The thread inherits the caller's job group, tags and scheduler pool, and
- * nothing that it changes is seen by the caller, except for {@link UnlimitedResults}. Training stops if the caller's thread is interrupted or its jobs are cancelled.
+ * nothing that it changes is seen by the caller, except for {@link UnlimitedResults}. Training stops if the caller's thread is interrupted or its jobs are cancelled;
+ * one that {@link #saveOnStop saves its rounds} first completes the current one, unless the thread is interrupted again.
  */
 public final class GuestTraining {
 
@@ -63,7 +67,12 @@ public final class GuestTraining {
     private final String tag = "quorum-" + UUID.randomUUID();
     private final RunConsole console;
     private final Instant began = Instant.now();
+    private final Interruption interruption = Interruption.when(this::isStopping);
     private volatile boolean stopping;
+    private volatile boolean savesOnStop;
+
+    /** Why the training cannot go on, if the executors are missing. */
+    private volatile @Nullable String timedOut;
 
     private GuestTraining(SparkSession caller, RunConsole console) {
         this.console = console;
@@ -114,7 +123,10 @@ public final class GuestTraining {
                 return work.in(training);
             }
         });
-        try (TrackedShuffles shuffles = new TrackedShuffles(caller.sparkContext(), training.tag);
+        String limit = caller.conf().get(SparkApplication.EXECUTOR_TIMEOUT, "0");
+        long seconds = ExecutorTimeout.seconds(new SparkConf(false).set(SparkApplication.EXECUTOR_TIMEOUT, limit));
+        try (ExecutorTimeout timeout = new ExecutorTimeout(caller.sparkContext(), seconds, limit, training::timeOut);
+                TrackedShuffles shuffles = new TrackedShuffles(caller.sparkContext(), training.tag);
                 Listening stages = new Listening(caller.sparkContext(), shuffles);
                 Listening cancellations =
                         new Listening(caller.sparkContext(), new CancelledJobs(training.tag, training::stop))) {
@@ -144,6 +156,12 @@ public final class GuestTraining {
         return Planner.of(() -> context, hadoop, warning -> console.warn("GPUs", warning), console::note);
     }
 
+    /** Says that the next run can be resumed, so that it is worth a checkpoint when it is stopped. */
+    public void saveOnStop() {
+        savesOnStop = true;
+        Cancellation.outlast(context);
+    }
+
     /** Does one run. */
     public ExitCode launch(PlannedRun run) throws IOException {
         if (stopping) {
@@ -152,7 +170,7 @@ public final class GuestTraining {
         Notice.warnings(run.announcements()).forEach(warning -> console.warn(run.id(), warning));
         try (Scratch scratch = run.scratch()) {
             try {
-                return new RunLauncher(context, Interruption.when(() -> stopping), console, scratch).launch(run, began);
+                return new RunLauncher(context, interruption, console, scratch).launch(run, began);
             } finally {
                 Thread.interrupted(); // files cannot be deleted by an interrupted thread
             }
@@ -168,8 +186,15 @@ public final class GuestTraining {
         stopping = true;
     }
 
+    private void timeOut(String why) {
+        timedOut = why;
+        stop();
+    }
+
     private <T> T await(FutureTask<T> task, Thread thread) {
         boolean interrupted = false;
+        boolean insists = false;
+        boolean isTold = false;
         boolean forced = false;
         long calmUntil = System.nanoTime() + GRACE_NANOS;
         try {
@@ -177,12 +202,20 @@ public final class GuestTraining {
                 try {
                     return task.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (InterruptedException e) {
+                    insists = interrupted;
+                    calmUntil = insists && !forced ? System.nanoTime() : calmUntil;
                     interrupted = true;
                     stop();
                 } catch (ExecutionException e) {
                     throw failure(Objects.requireNonNullElse(e.getCause(), e));
                 } catch (TimeoutException e) {
                     if (!stopping) {
+                        calmUntil = System.nanoTime() + GRACE_NANOS;
+                    } else if (savesOnStop && interruption.hasUnsaved() && !insists && !forced && timedOut == null) {
+                        if (!isTold) {
+                            console.note("Stopping after this round, with a checkpoint. Another Ctrl-C stops at once.");
+                        }
+                        isTold = true;
                         calmUntil = System.nanoTime() + GRACE_NANOS;
                     } else if (System.nanoTime() - calmUntil > 0) {
                         cancelJobs();
@@ -208,8 +241,16 @@ public final class GuestTraining {
         }
     }
 
+    /** Returns whether a failure comes from the caller's wish to stop. */
+    public boolean isCancelledBy(Throwable failure) {
+        return timedOut == null && (stopping || Cancellation.isCauseOf(failure));
+    }
+
     private RuntimeException failure(Throwable cause) {
-        if (stopping || CancelledJobs.isCancellation(cause)) {
+        if (timedOut != null) {
+            return new IllegalStateException("Training has failed, because " + timedOut, cause);
+        }
+        if (isCancelledBy(cause)) {
             return (RuntimeException) new CancellationException("Training was cancelled").initCause(cause);
         }
         return cause instanceof IOException e ? new UncheckedIOException(e) : rethrow(cause);

@@ -10,6 +10,7 @@ import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.ChosenPlacement;
+import org.quorumsgd.sharding.Residents;
 
 /** Where the loop of a run goes round: in the driver of a Spark application, or in one of its tasks. */
 interface Home {
@@ -25,7 +26,7 @@ interface Home {
     }
 
     /** @param lineage where Spark may keep what it needs to replay a lost agent */
-    Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage);
+    Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage, Residents residents);
 
     /** Returns whether an executor on which agents have computed is being decommissioned, or has been. */
     boolean isLeaving(String executor);

@@ -15,6 +15,7 @@ import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.plan.RecordedRun;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.QuorumHash;
+import org.quorumsgd.run.Restart;
 import org.quorumsgd.run.Resumption;
 
 /**
@@ -33,20 +34,27 @@ record ResumePoint(
         long lateReports,
         List<String> kernels) {
 
-    private static final int MOST_RETURNS = 8;
-
     static ResumePoint beginning(Instant now) {
         return new ResumePoint(Optional.empty(), now, List.of(), 0, List.of());
     }
 
     /** @throws InvalidInputException when a data file is not what it was when the run began */
     static ResumePoint of(
-            Manifest before, Map<String, String> dataSha256, Checkpoints checkpoints, Home home, Instant now)
+            Manifest before,
+            Map<String, String> dataSha256,
+            Checkpoints checkpoints,
+            Home home,
+            Instant now,
+            Restarts restarts)
             throws IOException {
         RecordedRun.checkData(before, dataSha256, RecordedRun.SAME);
         Optional<Checkpoint> checkpoint = checkpoints.newestIntact(home.verifier());
         List<Resumption> resumptions = new ArrayList<>(before.resumptions());
-        resumptions.add(new Resumption(now, rounds(checkpoint), Versions.commit()));
+        resumptions.add(new Resumption(
+                now,
+                rounds(checkpoint),
+                Versions.commit(),
+                restarts.begin(rounds(checkpoint)).orElse(null)));
         return new ResumePoint(
                 checkpoint,
                 before.start(),
@@ -61,12 +69,11 @@ record ResumePoint(
         return QuorumHash.sha256(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Whether a run that loses its slices goes on by itself; not one that never gets to its next checkpoint. */
-    boolean mayBeReturnedTo() {
-        return resumptions.stream()
-                        .filter(each -> each.afterRound() == rounds())
-                        .count()
-                < MOST_RETURNS;
+    /** Returns the restart that leads here, unless this is the run's beginning or a {@code --resume}. */
+    Optional<Restart> restart() {
+        return resumptions.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(resumptions.get(resumptions.size() - 1).restart());
     }
 
     /** Returns when the run began or last resumed. */

@@ -25,6 +25,7 @@ import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.YarnDriver;
+import org.quorumsgd.engine.Cancellation;
 import org.quorumsgd.engine.DriverHost;
 import org.quorumsgd.engine.ExecutorRequest;
 import org.quorumsgd.engine.KryoRequirement;
@@ -213,7 +214,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
                             + Keys.SELECTION_REFIT.name() + " = false")
                     .toList();
         } catch (Exception e) { // Spark's exceptions are checked but not declared
-            if (interruption.requested() || CancelledJobs.isCancellation(e)) {
+            if (interruption.requested() || Cancellation.isCauseOf(e)) {
                 throw e;
             }
             warnings = List.of("The final model could not be checked: "
@@ -321,13 +322,26 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
             RunConsole console)
             throws IOException {
         run.replay().ifPresent(replay -> replay.checkData(loaded.dataSha256()));
-        RunDirectory directory = run.directory();
-        Runnable release = home.claim(directory, run.resumed());
-        try {
-            // An earlier attempt of the task may have finished the run after Spark gave it up.
-            return run.isDone() ? ExitCode.DONE : train(home, run, loaded, directory, start, interruption, console);
-        } finally {
-            release.run();
+        try (Restarts restarts = new Restarts()) {
+            PlannedRun attempt = run;
+            for (Instant since = start; ; since = Instant.now()) {
+                RunDirectory directory = attempt.directory();
+                Runnable release = home.claim(directory, attempt.resumed());
+                try {
+                    // An earlier attempt of the task may have finished the run after Spark gave it up.
+                    return attempt.isDone()
+                            ? ExitCode.DONE
+                            : train(home, attempt, loaded, directory, since, interruption, console, restarts);
+                } catch (ShardsLostException lost) {
+                    if (!restarts.isDue()) {
+                        throw lost;
+                    }
+                    LOG.warn("{} restarts from its newest checkpoint. {}", run.id(), lost.getMessage());
+                    attempt = run.begun();
+                } finally {
+                    release.run();
+                }
+            }
         }
     }
 
@@ -338,26 +352,22 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
             RunDirectory directory,
             Instant start,
             Interruption interruption,
-            RunConsole console)
+            RunConsole console,
+            Restarts restarts)
             throws IOException {
         Configuration configuration = run.experiment().configuration();
         Checkpoints checkpoints = directory.checkpoints(
                 ResumePoint.experimentSha256(configuration, loaded.dataSha256()),
                 configuration.value(Keys.CHECKPOINT_KEEP));
         ResumePoint from = run.resumed()
-                ? ResumePoint.of(directory.manifest(), loaded.dataSha256(), checkpoints, home, start)
+                ? ResumePoint.of(directory.manifest(), loaded.dataSha256(), checkpoints, home, start, restarts)
                 : ResumePoint.beginning(start);
         if (run.resumed()) {
             directory.clearUnfinished();
         }
         try {
-            return new TrainingSession(home, run, loaded, directory, checkpoints, from, console).run(interruption);
-        } catch (ShardsLostException lost) {
-            if (!from.mayBeReturnedTo()) {
-                throw lost;
-            }
-            LOG.warn("{} restarts from its newest checkpoint. {}", run.id(), lost.getMessage());
-            return launch(home, run.begun(), loaded, Instant.now(), interruption, console);
+            return new TrainingSession(home, run, loaded, directory, checkpoints, from, console, restarts)
+                    .run(interruption);
         } catch (Exception e) { // Spark's exceptions are checked but not declared
             TemporaryFile.throwIfUnwritable(e);
             throw e;

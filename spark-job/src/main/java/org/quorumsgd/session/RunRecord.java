@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.BehaviourChange;
@@ -26,7 +27,9 @@ import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Replay;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
+import org.quorumsgd.run.Faults;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.Restart;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.StalenessHistogram;
 import org.quorumsgd.run.Summary;
@@ -128,8 +131,16 @@ final class RunRecord {
         evaluation = Optional.of(report);
     }
 
-    void end(TrainingRun.Outcome outcome, TrainingLoop loop, TimeParts time) throws IOException {
-        summary = summary(outcome, loop, time);
+    void end(TrainingRun.Outcome outcome, TrainingLoop loop, TimeParts time, List<String> slowExecutors)
+            throws IOException {
+        List<Restart> restarts = manifest.resumptions().stream()
+                .flatMap(each -> Stream.ofNullable(each.restart()))
+                .toList();
+        summary = summary(
+                outcome,
+                loop,
+                time,
+                restarts.isEmpty() && slowExecutors.isEmpty() ? null : new Faults(restarts, slowExecutors));
         directory.write(summary);
         if (outcome.status() == RunStatus.DONE) {
             events.summarized(summary, evaluation);
@@ -204,7 +215,7 @@ final class RunRecord {
         events.ended(manifest, end.toEpochMilli());
     }
 
-    private Summary summary(TrainingRun.Outcome outcome, TrainingLoop loop, TimeParts time) {
+    private Summary summary(TrainingRun.Outcome outcome, TrainingLoop loop, TimeParts time, @Nullable Faults faults) {
         MeasuredRound last = outcome.last();
         EvaluationSums validation = outcome.validation();
         EvaluationSums test = outcome.test();
@@ -239,7 +250,8 @@ final class RunRecord {
                         .filter(task -> validation.count() > 0)
                         .map(task -> Metric.byKey(task.metrics(validation)))
                         .orElse(Map.of()),
-                useful.map(UsefulAgents::count).orElse(null));
+                useful.map(UsefulAgents::count).orElse(null),
+                faults);
     }
 
     private DeliveredModel delivery(TrainingRun.Outcome outcome) {

@@ -13,6 +13,7 @@ import org.quorumsgd.config.Secrets;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.report.WarningsFile;
+import org.slf4j.LoggerFactory;
 
 /**
  * Shows a run's warnings and keeps them in {@code warnings.txt}, one a line, where batches and remote clients find them. A run that is nested in
@@ -49,7 +50,7 @@ final class RunWarnings {
         earlier.forEach(events::warned);
     }
 
-    boolean has(String beginning) {
+    synchronized boolean has(String beginning) {
         return Stream.concat(earlier.stream(), warnings.stream()).anyMatch(warning -> warning.startsWith(beginning));
     }
 
@@ -61,14 +62,24 @@ final class RunWarnings {
     }
 
     /** Shows and keeps a warning. */
-    void add(String warning) {
+    synchronized void add(String warning) {
         if (register(warning)) {
             console.warn(id, line(warning));
         }
     }
 
+    /** Does the same on any thread, and writes the file too, since the run may not reach its end. */
+    synchronized void addAtOnce(String warning) {
+        add(warning);
+        try {
+            write();
+        } catch (IOException e) {
+            LoggerFactory.getLogger(RunWarnings.class).debug("The warnings are written again at the end", e);
+        }
+    }
+
     /** Keeps the warnings about the data, of a nested run too, because only that sees the newest rows. It shows the further ones that are new. */
-    void addOfData(List<String> shown, List<String> further) throws IOException {
+    synchronized void addOfData(List<String> shown, List<String> further) throws IOException {
         if (nested) {
             warnings.addAll(WarningsFile.read(directory.files()));
         }
@@ -90,7 +101,7 @@ final class RunWarnings {
     }
 
     /** Keeps a warning, and posts it to the tab if it is new. */
-    private boolean register(String warning) {
+    private synchronized boolean register(String warning) {
         boolean isNew = warnings.add(line(warning));
         if (isNew) {
             events.warned(line(warning));
@@ -103,7 +114,7 @@ final class RunWarnings {
     }
 
     /** Adds the warnings to the file, which may have those from before a resume. */
-    void write() throws IOException {
+    synchronized void write() throws IOException {
         if (warnings.isEmpty()) {
             return;
         }

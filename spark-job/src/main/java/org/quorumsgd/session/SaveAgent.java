@@ -3,10 +3,12 @@ package org.quorumsgd.session;
 import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.spark.SparkEnv;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentState;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * would try it three times more and then end the run.
  */
 record SaveAgent(String directory) implements AgentQuestion<SaveAgent.Saved> {
+    private static final Duration BETWEEN_SIGNS = Duration.ofSeconds(1);
 
     /**
      * What came of it.
@@ -65,9 +68,16 @@ record SaveAgent(String directory) implements AgentQuestion<SaveAgent.Saved> {
 
     private void write(AgentState copy, List<FileVector> files, String replies) {
         Serializable reply = "The writer of agent " + copy.agent() + " has failed";
+        AtomicLong told = new AtomicLong(System.nanoTime());
+        Runnable progressed = () -> {
+            if (System.nanoTime() - told.get() > BETWEEN_SIGNS.toNanos()) {
+                Replies.sendProgress(replies); // Its failure ends a writer that the driver has given up.
+                told.set(System.nanoTime());
+            }
+        };
         try {
-            reply = new TreeMap<>(AgentStateFiles.write(TaskHadoop.configuration(), directory, copy));
-        } catch (IOException | RuntimeException e) {
+            reply = new TreeMap<>(AgentStateFiles.write(TaskHadoop.configuration(), directory, copy, progressed));
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
             reply = String.valueOf(e.getMessage());
         } finally {
             files.forEach(FileVector::close);

@@ -11,16 +11,18 @@ import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.sharding.AgentHeap;
+import org.quorumsgd.sharding.Residents;
 import org.quorumsgd.sharding.ShardedEnsemble;
 import org.quorumsgd.workload.MemoryEstimate;
 
 /** Agents whose vectors stay on the executors, as an experiment wants them. */
-record ShardedEnsembles(JavaSparkContext context, JobLabels labels, Experiment experiment) implements Ensembles {
+record ShardedEnsembles(JavaSparkContext context, JobLabels labels, Experiment experiment, Residents residents)
+        implements Ensembles {
     @Override
     public Ensemble together(Problem problem, AgentRules rules, Coupled coupled) {
         AgentHeap heap = heap(context, experiment);
         return new ShardedEnsemble(
-                context, labels, problem, experiment.agents(), rules, coupled, experiment.deadline(), heap);
+                context, labels, problem, experiment.agents(), rules, coupled, experiment.deadline(), heap, residents);
     }
 
     @Override

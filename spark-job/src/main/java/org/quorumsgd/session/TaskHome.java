@@ -12,6 +12,7 @@ import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.WriterMark;
 import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.sharding.Residents;
 
 /** @param cluster as the driver knows it */
 record TaskHome(Map<String, Object> cluster) implements Home {
@@ -21,7 +22,7 @@ record TaskHome(Map<String, Object> cluster) implements Home {
     }
 
     @Override
-    public Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage) {
+    public Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage, Residents residents) {
         return new PackedEnsembles(DriverLink::post, labels, plan.experiment());
     }
 

@@ -17,6 +17,7 @@ import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.WorkerNotes;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.evaluation.FinalEvaluation;
@@ -33,6 +34,7 @@ import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.HeldOutProfile;
+import org.quorumsgd.run.Restart;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.SplitRule;
@@ -61,6 +63,7 @@ final class TrainingSession {
     private final CouplingWatch watch;
     private final RunWarnings warnings;
     private final RunClock clock;
+    private final Restarts restarts;
 
     /** It follows every coordinate, so not in a sharded run. */
     private Optional<LoadedWorkload.Comparison> theory = Optional.empty();
@@ -72,8 +75,10 @@ final class TrainingSession {
             RunDirectory directory,
             Checkpoints checkpoints,
             ResumePoint from,
-            RunConsole console)
+            RunConsole console,
+            Restarts restarts)
             throws IOException {
+        this.restarts = restarts;
         this.home = home;
         this.clock = new RunClock(from.since());
         this.plan = plan.placed(home.placement(plan, directory.path().getParent()));
@@ -103,7 +108,7 @@ final class TrainingSession {
             console.println("Resuming after round " + from.rounds());
         }
         plan.replay().ifPresent(replay -> console.println("Replaying the order of " + replay.run()));
-        try {
+        try (WorkerNotes workers = new WorkerNotes(labels().runId(), warnings::addAtOnce)) {
             if (!warnings.isNested()) {
                 warnings.resume();
                 keepFirstWarnings();
@@ -111,17 +116,25 @@ final class TrainingSession {
                 loaded.task().ifPresent(this::tellPositiveClass);
             }
             warnings.addOfData(experiment.workload().warnings(), loaded.warnings());
+            from.restart().map(Restart::sentence).ifPresent(warnings::add);
             warnings.write();
             return train(interruption);
+        } catch (ShardsLostException lost) {
+            Optional<RuntimeException> end = restarts.after(lost);
+            end.ifPresent(this::fail);
+            throw end.orElse(lost);
         } catch (Throwable e) { // Spark's exceptions are checked but not declared, and no memory left is an Error
-            if (!(e instanceof ShardsLostException && from.mayBeReturnedTo())) {
-                record.fail(e);
-                home.track(directory);
-            }
+            fail(e);
             throw e;
         } finally {
+            interruption.setUnsaved(false);
             directory.clearLineage();
         }
+    }
+
+    private void fail(Throwable cause) {
+        record.fail(cause);
+        home.track(directory);
     }
 
     private String describe(SplitRule rule) {
@@ -161,7 +174,7 @@ final class TrainingSession {
     }
 
     private ExitCode train(Interruption interruption) throws IOException {
-        Ensembles inSpark = home.ensembles(labels(), plan, directory.lineage());
+        Ensembles inSpark = home.ensembles(labels(), plan, directory.lineage(), restarts.residents);
         TrainingRun.Outcome outcome;
         TrainingLoop loop;
         try (Exchange exchange = Exchange.begin(
@@ -193,6 +206,7 @@ final class TrainingSession {
             }
             loop = exchange.loop();
         }
+        restarts.residents.close(); // The delivery needs their memory.
         if (outcome.status() == RunStatus.DONE) {
             long step = experiment.length().steps(outcome.delivery().epoch());
             for (Notice notice : experiment.workload().deliver(loaded, directory, outcome.validation(), step)) {
@@ -241,7 +255,7 @@ final class TrainingSession {
 
     private ExitCode end(TrainingRun.Outcome outcome, TrainingLoop loop, Interruption interruption) throws IOException {
         warnings.write();
-        record.end(outcome, loop, clock.read());
+        record.end(outcome, loop, clock.read(), restarts.slow.named());
         // A run that only pauses is told of when it has ended.
         if (outcome.status() != RunStatus.INTERRUPTED || interruption.requested()) {
             ReportWriter.tryWrite(directory.files());
@@ -299,6 +313,7 @@ final class TrainingSession {
                         experiment,
                         home,
                         clock,
+                        restarts,
                         !from.resumptions().isEmpty());
                 RunTables tables = new RunTables(experiment, directory, checkpoints, from.checkpoint());
                 Progress progress = console.progress(configuration.value(Keys.NAME), experiment.plannedRounds())) {
@@ -315,6 +330,11 @@ final class TrainingSession {
                     clock);
             TrainingRun.Outcome outcome = training.run(round -> {
                 theory.ifPresent(comparison -> comparison.completed(round.record(), loop.quorum()));
+                restarts.completed(loop.rounds());
+                if (round.record().asynchrony() == null
+                        && configuration.value(Keys.BATCH_SIZES).isEmpty()) {
+                    restarts.slow.after(round.record().reports()).forEach(warnings::addAtOnce);
+                }
                 record.completed(round.record());
                 tables.completed(round.record(), exchange.commits());
                 RoundDetail detail = round.detail();
@@ -326,9 +346,11 @@ final class TrainingSession {
                     record.events().completed(row, round.record(), detail, own);
                     progress.show(round, training.plannedRounds());
                 }
+                interruption.setUnsaved(true);
                 // None after the last round: a run that went on from there would have measured none.
                 if (!training.hasEnded()) {
                     checkpoint.saveIfDue(round.record(), tables, training.selection());
+                    interruption.setUnsaved(!checkpoint.isCurrent());
                     if (checkpoint.isCurrent() && !interruption.requested()) {
                         restartIfSlotsAreMissing(exchange);
                     }
@@ -347,8 +369,8 @@ final class TrainingSession {
 
     /** Spread agents cannot share a slot, so they continue as sharded ones. */
     private void restartIfSlotsAreMissing(Exchange exchange) {
-        if (exchange.store() == VectorStore.HEAP && from.mayBeReturnedTo() && home.shardsForMissingSlots(plan)) {
-            throw new ShardsLostException("Task slots are missing");
+        if (exchange.store() == VectorStore.HEAP && home.shardsForMissingSlots(plan)) {
+            throw ShardsLostException.planned("Task slots are missing");
         }
     }
 

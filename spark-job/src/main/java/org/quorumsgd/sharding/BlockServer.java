@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.apache.commons.lang3.reflect.FieldUtils;
 import org.apache.spark.network.BlockDataManager;
 import org.apache.spark.network.buffer.ManagedBuffer;
+import org.apache.spark.storage.BlockId;
 import org.apache.spark.storage.BlockManager;
-import org.apache.spark.storage.RDDBlockId;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -23,15 +23,15 @@ final class BlockServer {
     private BlockServer() {}
 
     /** Makes the server look up each block here first, and returns whether this Spark allows that. */
-    static boolean alsoServe(BlockManager manager, Function<RDDBlockId, Optional<? extends ManagedBuffer>> ours) {
+    static boolean alsoServe(BlockManager manager, Function<SliceId, Optional<? extends ManagedBuffer>> ours) {
         try {
             Object transport = FieldUtils.readField(manager.blockTransferService(), "transportContext", true);
             Object server = FieldUtils.readField(transport, "rpcHandler", true);
             Object source = FieldUtils.readField(server, SOURCE, true);
             InvocationHandler both = (proxy, method, arguments) -> {
                 Optional<? extends ManagedBuffer> found =
-                        method.getName().equals("getLocalBlockData") && arguments[0] instanceof RDDBlockId block
-                                ? ours.apply(block)
+                        method.getName().equals("getLocalBlockData") && arguments[0] instanceof BlockId block
+                                ? SliceId.of(block).flatMap(ours)
                                 : Optional.empty();
                 try {
                     return found.isPresent() ? found.get() : method.invoke(source, arguments);

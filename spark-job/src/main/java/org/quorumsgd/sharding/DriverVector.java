@@ -45,7 +45,7 @@ public final class DriverVector implements StoredVector, FileVector.Source, Seri
     /**
      * Returns what a task can answer in place of a vector, for {@link #of}.
      *
-     * @param group a new RDD id, which the driver unpersists afterwards
+     * @param group a new one, which the driver gives to {@link SliceId#free} afterwards
      */
     public static Vector offer(int group, Vector vector) {
         if (vector.length() <= Slices.LENGTH) {
@@ -75,7 +75,9 @@ public final class DriverVector implements StoredVector, FileVector.Source, Seri
             int group = context.newRddId();
             BlockManager blocks = context.env().blockManager();
             served = new Served(context, offer(group, file));
-            CLEANER.register(this, () -> blocks.removeRdd(group));
+            CLEANER.register(
+                    this,
+                    () -> blocks.removeBroadcast(new SliceId(group, 0).block().broadcastId(), false));
         }
         return served.address;
     }

@@ -1,7 +1,9 @@
 package org.quorumsgd.sharding;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.spark.rpc.RpcCallContext;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +18,23 @@ final class Mailbox {
     /** Tells a task to end. */
     static final Object[] END = {};
 
+    /** Spark's numbers of the task's attempts. */
+    final Set<Long> attempts = ConcurrentHashMap.newKeySet();
+
+    /** Where the task is to run; empty if nothing is placed. */
+    final String executor;
+
     private int orders = NO_ORDER;
     private Object @Nullable [] unanswered;
     private CompletableFuture<byte[]> answer = new CompletableFuture<>();
     private @Nullable RpcCallContext idle;
     private boolean closed;
 
-    /** The answer to come, which may be a {@link ShardsLostException}; none where the task has been told to end. */
+    Mailbox(String executor) {
+        this.executor = executor;
+    }
+
+    /** The answer to come; none where the task has been told to end. */
     synchronized Optional<CompletableFuture<byte[]>> post(Order order) {
         if (closed) {
             return Optional.empty();
@@ -34,15 +46,10 @@ final class Mailbox {
         return Optional.of(answer);
     }
 
-    /** @param result bytes, or a loss in words */
-    synchronized void asked(RpcCallContext task, int answered, Object result) {
+    synchronized void asked(RpcCallContext task, int answered, byte[] result) {
         if (answered == orders && unanswered != null) {
             unanswered = null;
-            if (result instanceof byte[] bytes) {
-                answer.complete(bytes);
-            } else {
-                answer.completeExceptionally(new ShardsLostException((String) result));
-            }
+            answer.complete(result);
         }
         reply(END); // to another attempt
         idle = task;

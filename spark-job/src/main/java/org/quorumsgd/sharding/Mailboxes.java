@@ -9,21 +9,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.spark.SparkContext;
 import org.apache.spark.rpc.RpcCallContext;
-import org.apache.spark.rpc.RpcEndpoint;
-import org.apache.spark.rpc.RpcEndpointRef;
-import org.apache.spark.rpc.RpcEnv;
 import org.apache.spark.scheduler.TaskScheduler;
 import org.apache.spark.scheduler.TaskSetManager;
-import scala.PartialFunction;
+import org.quorumsgd.engine.Decommissioning;
+import org.quorumsgd.engine.Endpoint;
 import scala.collection.JavaConverters;
-import scala.runtime.AbstractPartialFunction;
-import scala.runtime.BoxedUnit;
 
 /**
  * Where the {@link StandingTask}s of a run ask the driver, by Spark's own RPC. While any task of the application waits for a core, those
  * without work are told to end: so they share the cluster as tasks do that end by themselves.
  */
-final class Mailboxes implements RpcEndpoint, AutoCloseable {
+final class Mailboxes implements AutoCloseable {
     enum Stay {
         WHILE_NOBODY_WAITS,
         /** Where it is known beforehand that others will wait. */
@@ -38,7 +34,7 @@ final class Mailboxes implements RpcEndpoint, AutoCloseable {
     private final SparkContext context;
     private final String name = "quorum-mailboxes-" + NUMBERS.getAndIncrement();
     private final Map<Integer, Mailbox> open = new ConcurrentHashMap<>();
-    private final RpcEndpointRef registered;
+    private final Endpoint endpoint;
     private final ScheduledExecutorService looks = Executors.newSingleThreadScheduledExecutor(work -> {
         Thread thread = new Thread(work, name);
         thread.setDaemon(true);
@@ -51,7 +47,7 @@ final class Mailboxes implements RpcEndpoint, AutoCloseable {
 
     Mailboxes(SparkContext context) {
         this.context = context;
-        this.registered = rpcEnv().setupEndpoint(name, this);
+        this.endpoint = new Endpoint(name, this::asked);
         var unused = looks.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -59,7 +55,7 @@ final class Mailboxes implements RpcEndpoint, AutoCloseable {
     StandingTask add(Mailbox mailbox) {
         int number = NUMBERS.getAndIncrement();
         open.put(number, mailbox);
-        return new StandingTask(name, number);
+        return new StandingTask(name, number, mailbox.executor);
     }
 
     void stay(Stay fromNowOn) {
@@ -78,8 +74,13 @@ final class Mailboxes implements RpcEndpoint, AutoCloseable {
         coresAreWanted = waiting.stream().anyMatch(waited::contains);
         waited = waiting;
         if (coresAreWanted) {
-            open.values().removeIf(Mailbox::closeIfIdle);
+            open.values().removeIf(mailbox -> !isLeaving(mailbox) && mailbox.closeIfIdle());
         }
+    }
+
+    /** A decommissioned executor takes no other task, and exits after its last. */
+    boolean isLeaving(Mailbox mailbox) {
+        return Decommissioning.isUnderWay(context, mailbox.executor);
     }
 
     /** Stages with tasks that have not begun. */
@@ -98,38 +99,19 @@ final class Mailboxes implements RpcEndpoint, AutoCloseable {
             task.reply(Mailbox.END);
             return;
         }
+        mailbox.attempts.add((Long) message[3]);
+        boolean yields = (coresAreWanted || stay == Stay.FOR_ONE_ORDER) && !isLeaving(mailbox);
         synchronized (mailbox) { // or the next order may come between the two, time after time
-            mailbox.asked(task, (Integer) message[1], message[2]);
-            if (coresAreWanted || stay == Stay.FOR_ONE_ORDER) {
+            mailbox.asked(task, (Integer) message[1], (byte[]) message[2]);
+            if (yields) {
                 mailbox.closeIfIdle();
             }
         }
     }
 
     @Override
-    public PartialFunction<Object, BoxedUnit> receiveAndReply(RpcCallContext task) {
-        return new AbstractPartialFunction<>() {
-            @Override
-            public boolean isDefinedAt(Object message) {
-                return message instanceof Object[];
-            }
-
-            @Override
-            public BoxedUnit apply(Object message) {
-                asked(task, (Object[]) message);
-                return BoxedUnit.UNIT;
-            }
-        };
-    }
-
-    @Override
-    public RpcEnv rpcEnv() {
-        return context.env().rpcEnv();
-    }
-
-    @Override
     public void close() {
         looks.shutdownNow();
-        rpcEnv().stop(registered);
+        endpoint.close();
     }
 }

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.storage.BlockResult;
-import org.apache.spark.storage.RDDBlockId;
 import org.apache.spark.storage.StorageLevel;
 import scala.Option;
 import scala.reflect.ClassTag$;
@@ -18,21 +17,22 @@ final class ObjectBlocks {
     private ObjectBlocks() {}
 
     /** Slices of the same group are numbered from 0. */
-    static RDDBlockId id(int group, int agent) {
-        return new RDDBlockId(group, Integer.MAX_VALUE - agent);
+    static SliceId id(int group, int agent) {
+        return new SliceId(group, Integer.MAX_VALUE - agent);
     }
 
-    static void write(RDDBlockId block, Object value, StorageLevel level) {
+    static void write(SliceId block, Object value, StorageLevel level) {
         SliceBlocks.endIfCancelled();
 
-        SparkEnv.get().blockManager().putSingle(block, value, level, false, ClassTag$.MODULE$.AnyRef());
+        SparkEnv.get().blockManager().putSingle(block.block(), value, level, false, ClassTag$.MODULE$.AnyRef());
     }
 
     /** @throws ShardsLostException if the holder does not have it */
-    static Object read(SliceBlocks.Holder holder, RDDBlockId block) {
+    static Object read(SliceBlocks.Holder holder, SliceId block) {
         SparkEnv spark = SparkEnv.get();
-        Option<BlockResult> local =
-                holder.equals(SliceBlocks.Holder.here()) ? spark.blockManager().getLocalValues(block) : Option.empty();
+        Option<BlockResult> local = holder.equals(SliceBlocks.Holder.here())
+                ? spark.blockManager().getLocalValues(block.block())
+                : Option.empty();
         if (local.isDefined()) {
             // Reading to the end releases the block's lock.
             return local.get().data().toList().head();
@@ -42,7 +42,8 @@ final class ObjectBlocks {
         SliceBlocks.read(
                 List.of(new SliceBlocks.Wanted(holder, block, data -> fetched.add(SliceBlocks.bytesOf(data)))));
         return spark.serializerManager()
-                .dataDeserializeStream(block, new ByteArrayInputStream(fetched.get(0)), ClassTag$.MODULE$.AnyRef())
+                .dataDeserializeStream(
+                        block.block(), new ByteArrayInputStream(fetched.get(0)), ClassTag$.MODULE$.AnyRef())
                 .toList()
                 .head();
     }

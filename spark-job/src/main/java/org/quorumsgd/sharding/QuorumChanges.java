@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.apache.spark.storage.RDDBlockId;
 import org.quorumsgd.compress.Change;
 import org.quorumsgd.compress.Compression;
 import org.quorumsgd.disk.FileVector;
@@ -43,7 +42,7 @@ record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> ho
     private static boolean leavePatch(
             ShardedVector before, ShardedVector now, int group, int slice, Compression compression) {
         Optional<Change> patch = Change.between(before.slice(slice), now.slice(slice), compression);
-        patch.ifPresent(found -> SliceBlocks.write(new RDDBlockId(group, slice), found.bytes()));
+        patch.ifPresent(found -> SliceBlocks.write(new SliceId(group, slice), found.bytes()));
         return patch.isPresent();
     }
 
@@ -70,7 +69,7 @@ record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> ho
         if (holder == null) {
             return now.wanted(slice, SliceBlocks.into(file, slice));
         }
-        return new SliceBlocks.Wanted(holder, new RDDBlockId(group, slice), data -> {
+        return new SliceBlocks.Wanted(holder, new SliceId(group, slice), data -> {
             float[] values = before.slice(slice);
             new Change(SliceBlocks.bytesOf(data)).applyTo(values, 0, values.length, compression);
             file.write(slice * Slices.LENGTH, FloatBuffer.wrap(values));
@@ -83,7 +82,7 @@ record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> ho
                 ? now.wantedIn(values, slice)
                 : new SliceBlocks.Wanted(
                         holder,
-                        new RDDBlockId(group, slice),
+                        new SliceId(group, slice),
                         data -> new Change(SliceBlocks.bytesOf(data))
                                 .applyTo(
                                         values,

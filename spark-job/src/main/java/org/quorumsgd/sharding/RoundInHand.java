@@ -13,7 +13,6 @@ final class RoundInHand {
     private static final Map<String, RoundInHand> OF_RUN = new ConcurrentHashMap<>();
 
     private static final Map<String, QuorumFile> FILES = new ConcurrentHashMap<>();
-    private static final Map<String, RuntimeException> FAILURES = new ConcurrentHashMap<>();
 
     private final int group;
     private final Map<Integer, ShardedAgents.Left> answers = new ConcurrentHashMap<>();
@@ -41,20 +40,11 @@ final class RoundInHand {
 
     static void forget(String runId) {
         OF_RUN.remove(runId);
-        FAILURES.remove(runId);
         Optional.ofNullable(FILES.remove(runId)).ifPresent(QuorumFile::close);
     }
 
     static QuorumFile quorumFile(String runId) {
         return FILES.computeIfAbsent(runId, first -> new QuorumFile());
-    }
-
-    static void failed(String runId, RuntimeException failure) {
-        FAILURES.put(runId, failure);
-    }
-
-    static Optional<RuntimeException> failure(String runId) {
-        return Optional.ofNullable(FAILURES.get(runId));
     }
 
     /** On the heap; not to be written to. The agents of one JVM fetch it once between them, as they would a broadcast. */

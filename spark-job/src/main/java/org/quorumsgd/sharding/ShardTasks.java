@@ -5,21 +5,20 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.api.java.function.Function;
 import org.apache.spark.broadcast.Broadcast;
 import org.quorumsgd.agent.AgentReport;
-import org.quorumsgd.engine.AgentJob;
 import org.quorumsgd.engine.ComputeThreads;
 import org.quorumsgd.engine.DeadlineRule;
 import org.quorumsgd.engine.DeadlineWatch;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.Placement;
 import org.quorumsgd.vector.Slices;
+import org.slf4j.LoggerFactory;
 
 /**
  * The work of a sharded run, by its deadlines. Input i is worked on where agent i lives, if it can; it finds what it needs from anywhere.
@@ -33,16 +32,31 @@ final class ShardTasks {
     private final int agents;
     private final AgentHeap heap;
     private final Placement placement;
+    private final Supplier<StandingTasks> newTasks;
     private final StandingTasks tasks;
     private final DeadlineWatch watch;
     private final int marks;
+    private final Residents residents;
 
-    ShardTasks(JavaSparkContext context, JobLabels labels, int agents, DeadlineRule deadline, AgentHeap heap) {
+    /** The executors on which the agents have left their slices. */
+    private Set<String> holders = Set.of();
+
+    ShardTasks(
+            JavaSparkContext context,
+            JobLabels labels,
+            int agents,
+            DeadlineRule deadline,
+            AgentHeap heap,
+            Residents residents) {
+        this.residents = residents;
         this.context = context;
         this.agents = agents;
         this.heap = heap;
-        this.placement = Placement.ofStandingTasks(context, agents);
-        this.tasks = new StandingTasks(context, labels, placement, agents);
+        this.placement = Placement.ofStandingTasks(context, agents, residents.homes());
+        boolean arePinned = !mayRepeatElsewhere(context.sc().conf())
+                && (heap.usesFiles() || context.sc().executorAllocationManager().isEmpty());
+        this.newTasks = () -> new StandingTasks(context, labels, placement, agents, arePinned);
+        this.tasks = newTasks.get();
         this.watch = new DeadlineWatch(context, labels.runId(), deadline, agents);
         this.marks = newGroup();
     }
@@ -55,13 +69,19 @@ final class ShardTasks {
 
     /** Of the numbers below count. */
     <R> List<Done<R>> run(String what, int count, Order.Work<Integer, R> work) {
-        return run(what, IntStream.range(0, count).boxed().toList(), work);
+        return run(what, IntStream.range(0, count).boxed().toList(), work, false);
     }
 
-    <T, R> List<Done<R>> run(String what, List<T> inputs, Order.Work<T, R> work) {
+    /** Of the agents' states, with their objectives. */
+    <T, R> List<Done<R>> ask(String what, List<T> states, Order.Work<T, R> work) {
+        return run(what, states, work, heap.usesFiles());
+    }
+
+    private <T, R> List<Done<R>> run(String what, List<T> inputs, Order.Work<T, R> work, boolean usesWorkers) {
         List<Placement.Team> teams = teams();
         Here here = here(teams);
-        StandingTasks.Call<Done<R>> call = tasks.submit(teams, inputs, input -> here.run(() -> work.apply(input)));
+        StandingTasks.Call<Done<R>> call =
+                tasks.submit(teams, inputs, input -> here.run(() -> work.apply(input)), holders, usesWorkers);
         watch.await(what, call);
         return call.answers();
     }
@@ -74,7 +94,9 @@ final class ShardTasks {
         StandingTasks.Call<Done<R>> call = tasks.submit(
                 teams,
                 inputs,
-                new SharedSlots<T, Done<R>>(crowded, (input, turn) -> here.run(() -> work.apply(input, turn))));
+                new SharedSlots<T, Done<R>>(crowded, (input, turn) -> here.run(() -> work.apply(input, turn))),
+                holders,
+                heap.usesFiles());
         watch.round(round + 1L, call, DeadlineWatch.ALL);
         watch.nobodyIsLate();
         return call.answers();
@@ -98,7 +120,7 @@ final class ShardTasks {
         return new Here(marks, SliceRoom.of(teams, heap));
     }
 
-    /** Dynamic allocation asks for executors by the number of tasks, so there each agent has its own. A worker's task must not wait for a slot, or Spark would move it. */
+    /** Dynamic allocation asks for executors by the number of tasks, so there each agent has its own. Python workers stay in teams, which keep their slots. */
     private List<Placement.Team> teams() {
         List<Placement.Team> teams = placement.teams(localSlots());
         return context.sc().executorAllocationManager().isDefined() && !heap.usesFiles()
@@ -132,37 +154,63 @@ final class ShardTasks {
     void seen(List<AgentReport> reports, boolean areMovable) {
         watch.seen(reports);
         placement.seen(reports);
+        holders = Set.copyOf(placement.homes());
         if (areMovable) {
             placement.level();
         }
     }
 
-    /** A number for blocks that are freed together; Spark takes them for those of an RDD. */
+    /** A number for blocks that are freed together. */
     int newGroup() {
         return context.sc().newRddId();
     }
 
     void free(int group) {
-        context.env().blockManager().master().removeRdd(group, false);
+        SliceId.free(context.env().blockManager().master(), group, false);
     }
 
     /**
-     * Ends the tasks, frees the groups, and lets each agent's executor clear up. All that is waited for, since an application that ends with
-     * such messages under way logs their stack traces; a thread that has been interrupted only sets it going.
+     * Ends the tasks and frees the groups. That is waited for, since an application that ends with such messages under way logs their stack traces;
+     * a thread that has been interrupted only sets it going.
+     *
+     * @param clearUp what each agent's executor does once the {@link Residents} are closed
      */
-    void close(Collection<Integer> groups, Broadcast<?> problem, Function<Integer, Integer> clearUp) {
+    void close(Collection<Integer> groups, Broadcast<?> problem, Order.Work<Integer, Integer> clearUp) {
         tasks.close();
-        boolean interrupted = Thread.interrupted(); // or Spark would not even pass the messages on
         try {
-            problem.destroy();
-            Stream.concat(groups.stream(), Stream.of(marks))
-                    .forEach(group -> context.sc().unpersistRDD(group, !interrupted));
+            uninterrupted(waits -> {
+                problem.destroy();
+                groups.forEach(
+                        group -> SliceId.free(context.env().blockManager().master(), group, waits));
+                context.sc().unpersistRDD(marks, waits);
+            });
         } finally {
-            AgentJob<Integer> end = tasks.job("end", clearUp);
+            residents.keep(placement.homes(), () -> uninterrupted(waits -> end(clearUp, waits)));
+        }
+    }
+
+    private void end(Order.Work<Integer, Integer> clearUp, boolean waits) {
+        try (StandingTasks last = newTasks.get()) {
+            if (waits) {
+                List<Integer> all = IntStream.range(0, agents).boxed().toList();
+                watch.await("end", last.submit(teams(), all, clearUp, Set.of(), false));
+            } else {
+                last.job("end", clearUp::apply);
+            }
+        }
+    }
+
+    /** An interrupted thread could not even send Spark's messages. */
+    private static void uninterrupted(Consumer<Boolean> clearing) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            clearing.accept(!interrupted);
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            LoggerFactory.getLogger(ShardTasks.class)
+                    .warn("Data, models or slices of a run stay on the executors: {}", e.getMessage());
+        } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
-            } else {
-                watch.await("end", end);
             }
         }
     }

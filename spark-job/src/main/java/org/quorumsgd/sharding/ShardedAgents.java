@@ -15,6 +15,7 @@ import org.quorumsgd.agent.AgentRound;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.CommonSignal;
+import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.agent.ModelQuestion;
 import org.quorumsgd.agent.PartialRound;
 import org.quorumsgd.agent.Problem;
@@ -28,6 +29,7 @@ import org.quorumsgd.engine.ExecutorObjectives.Timed;
 import org.quorumsgd.engine.ExecutorObjectives.Turn;
 import org.quorumsgd.engine.HeldAgent;
 import org.quorumsgd.engine.PlacedResult;
+import org.quorumsgd.engine.Supervisor;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -79,7 +81,9 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         return groups.get(vector < OF_EQUAL_LENGTH ? vector : OF_EQUAL_LENGTH + agent);
     }
 
-    Left start(int agent, List<Integer> groups) {
+    /** @param hangs of the run's workers so far, on any executor */
+    Left start(int agent, List<Integer> groups, int hangs) {
+        new Supervisor(runId, agent).doubleUpTo(hangs);
         RoundInHand.forget(runId); // of an earlier application, whose groups had the same numbers
 
         AgentState state = problem.value().storedStart(agent);
@@ -190,8 +194,8 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
                 : problem.value().movesAgents()
                         ? stored
                         : fetch(stored, new float[stored.position().length()]);
-        Timed<RoundResult> done =
-                withHeld(stored, agent -> agent.round(from, round.plan, received, rules, round.holds, turn));
+        Timed<RoundResult> done = withHeld(
+                stored, assignment.held, agent -> agent.round(from, round.plan, received, rules, round.holds, turn));
         RoundResult result = done.value();
         if (result.divergence() != null) { // The run is over, and the worker's files may be closed.
             result = new RoundResult(
@@ -205,18 +209,17 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         return new Timed<>(new Computed(result, false, round.holds), done.seconds());
     }
 
-    /** A failure takes the state with it. If the model's own code has failed, Spark's next attempts report that and not the loss. */
-    private <R> R withHeld(AgentState stored, Function<HeldAgent, Optional<R>> work) {
+    /** @param isHeld whether a failure of the worker takes the agent's only state with it */
+    private <R> R withHeld(AgentState stored, boolean isHeld, Function<HeldAgent, Optional<R>> work) {
         try {
             return work.apply(new HeldAgent(runId, problem.value(), stored.agent(), stored.step()))
-                    .orElseThrow(() -> RoundInHand.failure(runId)
-                            .orElseGet(() -> new ShardsLostException(
-                                    "The state of agent " + stored.agent() + " is lost with its worker or executor")));
-        } catch (RuntimeException e) {
-            if (problem.value().wouldRecur(e)) {
-                RoundInHand.failed(runId, e);
-            }
-            throw e;
+                    .orElseThrow(() -> new Supervisor(runId, stored.agent())
+                            .takeLoss()
+                            .map(ShardsLostException::new)
+                            .orElseGet(() -> new ShardsLostException("The state of agent " + stored.agent()
+                                    + " is lost with a task that has failed or had to move")));
+        } catch (LostObjectiveException e) {
+            throw isHeld ? new ShardsLostException(e) : e;
         }
     }
 
@@ -276,7 +279,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
                 .anyMatch(each -> each instanceof ResidentVector resident
                         && !resident.holder().equals(SliceBlocks.Holder.here()));
         return held
-                ? withHeld(state, agent -> agent.answer(question))
+                ? withHeld(state, true, agent -> agent.answer(question))
                 : ExecutorObjectives.answer(
                         runId, problem.value(), hasMoved ? resolved(state, state.position()) : state, question);
     }

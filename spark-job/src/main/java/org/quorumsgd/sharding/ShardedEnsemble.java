@@ -5,8 +5,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
@@ -31,22 +29,15 @@ import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Agents whose vectors never come to the driver: they lie in a {@link ShardedStore}, and reports are numbers. There is no lineage;
  * once an executor is lost, whatever needs its slices throws {@link ShardsLostException}.
  */
 public final class ShardedEnsemble implements Ensemble {
-    private static final Logger LOG = LoggerFactory.getLogger(ShardedEnsemble.class);
     private static final Vector NONE = HeapVector.zeros(0);
 
-    /** Other jobs can push a task away from its held agent, so a run stops holding them after so many restarts. */
-    private static final int MOST_LOSSES = 2;
-
-    private static final Map<String, Integer> LOSSES = new ConcurrentHashMap<>();
-
+    private final Residents residents;
     private final boolean isWorthHolding;
     private final int count;
     private final int dimension;
@@ -78,13 +69,15 @@ public final class ShardedEnsemble implements Ensemble {
             AgentRules rules,
             Coupled coupled,
             DeadlineRule deadline,
-            AgentHeap heap) {
+            AgentHeap heap,
+            Residents residents) {
+        this.residents = residents;
         this.count = agents;
         this.dimension = problem.dimension();
         this.coupled = coupled;
         this.isWorthHolding = problem.movesAgents() && dimension >= LongRounds.LARGE;
-        this.workers =
-                new ShardTasks(context, labels, agents, deadline, problem.movesAgents() ? heap.withFiles() : heap);
+        this.workers = new ShardTasks(
+                context, labels, agents, deadline, problem.movesAgents() ? heap.withFiles() : heap, residents);
         this.store = new ShardedStore(workers);
         this.agents = new ShardedAgents(labels.runId(), context.broadcast(problem), rules, coupled);
     }
@@ -104,7 +97,8 @@ public final class ShardedEnsemble implements Ensemble {
     public List<AgentReport> start() {
         ShardedAgents sent = agents;
         List<Integer> groups = store.newGroups(ShardedAgents.groups(count));
-        return moved(groups, workers.run("start", count, agent -> sent.start(agent, groups)), List.of());
+        int hangs = residents.hangs();
+        return moved(groups, workers.run("start", count, agent -> sent.start(agent, groups, hangs)), List.of());
     }
 
     @Override
@@ -116,10 +110,7 @@ public final class ShardedEnsemble implements Ensemble {
         List<Integer> groups = store.newGroups(ShardedAgents.groups(count));
         int messages = store.newGroups(1).get(0);
         boolean held = isHeld();
-        boolean holds = (isWorthHolding || plan.delay() > 0)
-                && coupled == Coupled.POSITION
-                && workers.isSettled()
-                && LOSSES.getOrDefault(agents.runId(), 0) < MOST_LOSSES;
+        boolean holds = (isWorthHolding || plan.delay() > 0) && coupled == Coupled.POSITION && workers.isSettled();
         Map<Integer, HeadStart> headStarts = held || holds || plan.delay() > 0 ? Map.of() : headStarts(plan);
         ShardedAgents.Round round = new ShardedAgents.Round(
                 plan,
@@ -129,12 +120,12 @@ public final class ShardedEnsemble implements Ensemble {
                 messages,
                 headStarts.isEmpty() ? 0 : store.newGroups(1).get(0),
                 holds);
-        List<ShardTasks.Done<ShardedAgents.Left>> done = countingLosses(() -> workers.round(
+        List<ShardTasks.Done<ShardedAgents.Left>> done = workers.round(
                 plan.round(),
                 states.stream()
                         .map(state -> new ShardedAgents.Assignment(state, held, headStarts.get(state.agent())))
                         .toList(),
-                (assignment, turn) -> sent.round(assignment, round, turn)));
+                (assignment, turn) -> sent.round(assignment, round, turn));
         Compression compression = agents.rules().compression();
         if (compression.isNone()) {
             List<Vector> patched = signal.position() instanceof ShardedVector quorum
@@ -158,17 +149,6 @@ public final class ShardedEnsemble implements Ensemble {
                 store.newGroups(1).get(0),
                 workers.tasksFor(dimension));
         return moved(groups, done, told.receive(workers));
-    }
-
-    private <T> T countingLosses(Supplier<T> work) {
-        try {
-            return work.get();
-        } catch (ShardsLostException e) {
-            if (isHeld()) {
-                LOSSES.merge(agents.runId(), 1, Integer::sum);
-            }
-            throw e;
-        }
     }
 
     private boolean isHeld() {
@@ -298,7 +278,7 @@ public final class ShardedEnsemble implements Ensemble {
     private <R> List<ShardTasks.Done<R>> answers(String what, AgentQuestion<R> question) {
         ShardedAgents sent = agents;
         boolean held = isHeld();
-        return countingLosses(() -> workers.run(what, states, state -> sent.answer(state, held, question)));
+        return workers.ask(what, states, state -> sent.answer(state, held, question));
     }
 
     @Override
@@ -331,15 +311,11 @@ public final class ShardedEnsemble implements Ensemble {
     @Override
     public void close() {
         String runId = agents.runId();
-        try {
-            workers.close(store.groups(), agents.problem(), agent -> {
-                RoundInHand.forget(runId);
-                SpareArrays.dropAll();
-                return ExecutorObjectives.close(runId);
-            });
-        } catch (Exception e) { // Spark's exceptions are checked but not declared
-            LOG.warn("Data, models and slices of {} stay on the executors: {}", runId, e.getMessage());
-        }
+        workers.close(store.groups(), agents.problem(), agent -> {
+            RoundInHand.forget(runId);
+            SpareArrays.dropAll();
+            return ExecutorObjectives.close(runId);
+        });
     }
 
     /** Leaves the gradient where it is made, and answers with the losses. */

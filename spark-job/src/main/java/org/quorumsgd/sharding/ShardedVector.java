@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.spark.storage.RDDBlockId;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.vector.HeapVector;
@@ -65,7 +64,7 @@ final class ShardedVector implements HeldVector, FileVector.Source {
 
     /** Leaves one slice of the only member of a group in this JVM. */
     static void leaveSlice(int group, int slice, float[] values) {
-        SliceBlocks.write(new RDDBlockId(group, slice), FloatBuffer.wrap(values));
+        SliceBlocks.write(new SliceId(group, slice), FloatBuffer.wrap(values));
     }
 
     @Override
@@ -136,7 +135,7 @@ final class ShardedVector implements HeldVector, FileVector.Source {
 
     /** Returns a name that no other vector of the application has. */
     String id() {
-        return block(0).name();
+        return block(0).block().name();
     }
 
     @Override
@@ -168,12 +167,12 @@ final class ShardedVector implements HeldVector, FileVector.Source {
         return holders.get(slice % holders.size());
     }
 
-    private RDDBlockId block(int slice) {
+    private SliceId block(int slice) {
         return block(group, member, length, slice);
     }
 
-    static RDDBlockId block(int group, int member, int length, int slice) {
-        return new RDDBlockId(group, member * Slices.count(length) + slice);
+    static SliceId block(int group, int member, int length, int slice) {
+        return new SliceId(group, member * Slices.count(length) + slice);
     }
 
     private FloatBuffer part(float[] values, int slice) {

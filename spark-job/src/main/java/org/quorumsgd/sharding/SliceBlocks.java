@@ -28,6 +28,7 @@ import org.apache.spark.network.shuffle.BlockFetchingListener;
 import org.apache.spark.network.util.JavaUtils;
 import org.apache.spark.storage.BlockManager;
 import org.apache.spark.storage.BlockManagerId;
+import org.apache.spark.storage.BlockSavedOnDecommissionedBlockManagerException;
 import org.apache.spark.storage.RDDBlockId;
 import org.apache.spark.storage.StorageLevel;
 import org.apache.spark.util.io.ChunkedByteBuffer;
@@ -39,6 +40,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.disk.FileRange;
 import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.disk.TemporaryFile;
+import org.quorumsgd.engine.Cancellation;
 import org.quorumsgd.vector.Slices;
 
 /**
@@ -72,12 +74,12 @@ final class SliceBlocks {
         void read(ManagedBuffer data) throws IOException;
     }
 
-    record Wanted(Holder holder, RDDBlockId block, Reader into) {}
+    record Wanted(Holder holder, SliceId block, Reader into) {}
 
     private SliceBlocks() {}
 
     /** Zeros, as the velocities of plain SGD, are one byte. */
-    static void write(RDDBlockId block, FloatBuffer values) {
+    static void write(SliceId block, FloatBuffer values) {
         if (SliceRoom.isInFiles()) {
             SliceFiles.here().write(block, values);
             return;
@@ -98,7 +100,7 @@ final class SliceBlocks {
         }
     }
 
-    static void writeToDisk(RDDBlockId block, ByteBuffer bytes) {
+    static void writeToDisk(SliceId block, ByteBuffer bytes) {
         try {
             put(block, new ChunkedByteBuffer(bytes), StorageLevel.DISK_ONLY());
         } catch (Exception e) { // Spark's exceptions are checked but not declared
@@ -119,29 +121,30 @@ final class SliceBlocks {
     }
 
     /** @param bytes are the block's from now on */
-    static void write(RDDBlockId block, byte[] bytes) {
+    static void write(SliceId block, byte[] bytes) {
         StorageLevel level =
                 SliceRoom.holds(bytes.length) ? StorageLevel.MEMORY_AND_DISK_SER() : StorageLevel.DISK_ONLY();
         put(block, new ChunkedByteBuffer(ByteBuffer.wrap(bytes)), level);
     }
 
-    private static void put(RDDBlockId block, ChunkedByteBuffer bytes, StorageLevel level) {
+    private static void put(SliceId block, ChunkedByteBuffer bytes, StorageLevel level) {
         endIfCancelled();
-        SparkLine.putUnknown(blocks(), block, bytes, level);
+        SparkLine.putUnknown(blocks(), block.block(), bytes, level);
     }
 
     /** Nobody would free what a cancelled task leaves after its run. */
     static void endIfCancelled() {
         TaskContext task = TaskContext.get();
-        if (task != null) {
+        if (task != null
+                && (!Cancellation.isOutlastedBy(task) || Thread.currentThread().isInterrupted())) {
             task.killTaskIfInterrupted();
         }
     }
 
     /** Of this JVM. */
-    static void remove(RDDBlockId block) {
+    static void remove(SliceId block) {
         if (!SliceFiles.here().remove(block)) {
-            blocks().removeBlock(block, false);
+            blocks().removeBlock(block.block(), false);
         }
     }
 
@@ -149,7 +152,13 @@ final class SliceBlocks {
     static synchronized void markHolder(int group) {
         RDDBlockId mark = new RDDBlockId(group, 0);
         if (blocks().getStatus(mark).isEmpty()) {
-            SparkLine.putKnown(blocks(), mark, new ChunkedByteBuffer(ByteBuffer.allocate(1)));
+            try {
+                SparkLine.putKnown(blocks(), mark, new ChunkedByteBuffer(ByteBuffer.allocate(1)));
+            } catch (Exception e) { // Spark's exceptions are checked but not declared
+                if (!(e instanceof BlockSavedOnDecommissionedBlockManagerException)) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -188,8 +197,9 @@ final class SliceBlocks {
 
     private static void readHere(Wanted slice) {
         try {
-            ManagedBuffer data =
-                    SliceFiles.here().open(slice.block).orElseGet(() -> blocks().getLocalBlockData(slice.block));
+            ManagedBuffer data = SliceFiles.here()
+                    .open(slice.block)
+                    .orElseGet(() -> blocks().getLocalBlockData(slice.block.block()));
             try {
                 slice.into.read(data);
             } finally {
@@ -352,7 +362,7 @@ final class SliceBlocks {
 
         Fetch(List<Wanted> slices) {
             this.holder = slices.get(0).holder;
-            slices.forEach(slice -> missing.put(slice.block.name(), slice.into));
+            slices.forEach(slice -> missing.put(slice.block.block().name(), slice.into));
         }
 
         void begin() {

@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.network.buffer.ManagedBuffer;
 import org.apache.spark.storage.BlockManager;
-import org.apache.spark.storage.RDDBlockId;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.disk.FileRange;
 import org.quorumsgd.disk.FileVector;
@@ -67,32 +66,32 @@ final class SliceFiles {
     }
 
     /** Makes a vector's slices the blocks from {@code first} on, without a copy. */
-    synchronized void adopt(RDDBlockId first, FileVector vector) {
+    synchronized void adopt(SliceId first, FileVector vector) {
         for (int slice = 0; slice < Slices.count(vector.length()); slice++) {
             add(
-                    new RDDBlockId(first.rddId(), first.splitIndex() + slice),
+                    new SliceId(first.group(), first.index() + slice),
                     new Slot(vector, slice * Slices.LENGTH, Slices.length(vector.length(), slice), true));
         }
     }
 
-    void write(RDDBlockId block, FloatBuffer values) {
+    void write(SliceId block, FloatBuffer values) {
         try (Writer writer = writer(block, values.remaining())) {
             writer.write(0, values);
             writer.publish();
         }
     }
 
-    Writer writer(RDDBlockId block, int length) {
+    Writer writer(SliceId block, int length) {
         SliceBlocks.endIfCancelled();
-        return new Writer(block, reserve(block.rddId(), length));
+        return new Writer(block, reserve(block.group(), length));
     }
 
     /** Fills one slice, which others can read once it is published. */
     final class Writer implements AutoCloseable {
-        private final RDDBlockId block;
+        private final SliceId block;
         private final Slot slot;
 
-        private Writer(RDDBlockId block, Slot slot) {
+        private Writer(SliceId block, Slot slot) {
             this.block = block;
             this.slot = slot;
         }
@@ -123,39 +122,39 @@ final class SliceFiles {
     }
 
     /** As with Spark's blocks, a repeated task leaves the first values in place. */
-    private synchronized void add(RDDBlockId block, Slot slot) {
-        if (group(block.rddId()).slots.putIfAbsent(block.splitIndex(), slot) == null) {
+    private synchronized void add(SliceId block, Slot slot) {
+        if (group(block.group()).slots.putIfAbsent(block.index(), slot) == null) {
             slot.file.retain();
         }
     }
 
     /** Returns a block, which the caller releases. */
-    synchronized Optional<ManagedBuffer> open(RDDBlockId block) {
+    synchronized Optional<ManagedBuffer> open(SliceId block) {
         return slot(block).map(slot -> new FileRange(slot.file, slot.begin, slot.length));
     }
 
     /** Returns the adopted vector that a block belongs to. The caller closes it. */
-    synchronized Optional<FileVector> adopted(RDDBlockId block) {
+    synchronized Optional<FileVector> adopted(SliceId block) {
         return slot(block).filter(Slot::ofWholeVector).map(slot -> slot.file.retain());
     }
 
     /** Returns whether the block was here. */
-    synchronized boolean remove(RDDBlockId block) {
+    synchronized boolean remove(SliceId block) {
         Optional<Slot> removed =
-                Optional.ofNullable(groups.get(block.rddId())).map(group -> group.slots.remove(block.splitIndex()));
+                Optional.ofNullable(groups.get(block.group())).map(group -> group.slots.remove(block.index()));
         removed.ifPresent(slot -> slot.file.close());
         return removed.isPresent();
     }
 
-    private Optional<Slot> slot(RDDBlockId block) {
-        return Optional.ofNullable(groups.get(block.rddId())).map(group -> group.slots.get(block.splitIndex()));
+    private Optional<Slot> slot(SliceId block) {
+        return Optional.ofNullable(groups.get(block.group())).map(group -> group.slots.get(block.index()));
     }
 
     private Group group(int number) {
         Group group = groups.get(number);
         if (group == null) {
             sweep();
-            SliceBlocks.writeToDisk(new RDDBlockId(number, ANCHOR), ByteBuffer.allocate(1));
+            SliceBlocks.writeToDisk(new SliceId(number, ANCHOR), ByteBuffer.allocate(1));
             group = new Group();
             groups.put(number, group);
             if (!sweeps) {
@@ -176,7 +175,9 @@ final class SliceFiles {
 
     private void sweep() {
         Map.copyOf(groups).forEach((number, group) -> {
-            if (manager.blockInfoManager().get(new RDDBlockId(number, ANCHOR)).isEmpty()) {
+            if (manager.blockInfoManager()
+                    .get(new SliceId(number, ANCHOR).block())
+                    .isEmpty()) {
                 groups.remove(number);
                 group.slots.values().forEach(slot -> slot.file.close());
                 group.shared.forEach(FileVector::close);

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.spark.storage.RDDBlockId;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.Origins;
 import org.quorumsgd.vector.Piecewise;
@@ -114,7 +113,7 @@ record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> grou
                                     result,
                                     first -> SliceFiles.here()
                                             .writer(
-                                                    new RDDBlockId(groups.get(result), slice),
+                                                    new SliceId(groups.get(result), slice),
                                                     slices.get(0).length()))
                             .write(begin, FloatBuffer.wrap(values)));
             writers.values().forEach(SliceFiles.Writer::publish);

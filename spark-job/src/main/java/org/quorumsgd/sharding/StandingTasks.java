@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
@@ -21,8 +22,10 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
 import org.quorumsgd.engine.AgentJob;
 import org.quorumsgd.engine.AgentWork;
+import org.quorumsgd.engine.Cancellation;
 import org.quorumsgd.engine.Failures;
 import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.LostExecutors;
 import org.quorumsgd.engine.PlacedAgents;
 import org.quorumsgd.engine.Placement;
 import org.quorumsgd.event.AgentsLate;
@@ -40,19 +43,25 @@ final class StandingTasks implements AutoCloseable {
 
     private static final double SECONDS_TO_END = 5;
 
-    private record Hired(StandingTask task, Mailbox mailbox, AgentJob<Integer> job, long since) {}
+    /** After a loss, so long may the other agents take to end their work. An interruption would cost them their workers. */
+    private static final double SECONDS_TO_SURVIVE = 30;
 
     private final JavaSparkContext context;
     private final JobLabels labels;
     private final List<Integer> agents;
     private final JavaRDD<Integer> partitions;
     private final Mailboxes mailboxes;
-    private final Map<Placement.Team, Hired> hired = new HashMap<>();
+    private final boolean arePinned;
+    private final Map<Placement.Team, HiredTask> hired = new HashMap<>();
 
-    /** Of tasks that have been told to end. */
-    private final List<AgentJob<Integer>> ending = new ArrayList<>();
+    /** Those that have been told to end. */
+    private final List<HiredTask> ending = new ArrayList<>();
 
-    StandingTasks(JavaSparkContext context, JobLabels labels, Placement placement, int agents) {
+    private double secondsToEnd = SECONDS_TO_END;
+
+    /** @param arePinned whether a task waits for the executor of its team, whatever {@code spark.locality.wait} is */
+    StandingTasks(JavaSparkContext context, JobLabels labels, Placement placement, int agents, boolean arePinned) {
+        this.arePinned = arePinned;
         this.context = context;
         this.labels = labels;
         this.agents = IntStream.range(0, agents).boxed().toList();
@@ -60,17 +69,30 @@ final class StandingTasks implements AutoCloseable {
         this.mailboxes = new Mailboxes(context.sc());
     }
 
-    /** Input i is worked on where agent i lives; there may be fewer inputs than agents. */
-    <T, R> Call<R> submit(List<Placement.Team> teams, List<T> inputs, Order.Work<T, R> work) {
+    /**
+     * Input i is worked on where agent i lives; there may be fewer inputs than agents.
+     *
+     * @param holders the executors whose loss ends the call
+     * @param usesWorkers whether the other tasks may then finish their work
+     */
+    <T, R> Call<R> submit(
+            List<Placement.Team> teams,
+            List<T> inputs,
+            Order.Work<T, R> work,
+            Set<String> holders,
+            boolean usesWorkers) {
+        requireAlive(holders);
         Set<Placement.Team> current = Set.copyOf(teams);
         Map.copyOf(hired).forEach((team, task) -> {
-            if (!current.contains(team) || System.nanoTime() - task.since > LONGEST_STAY.toNanos()) {
+            if (!current.contains(team)
+                    || (System.nanoTime() - task.since > LONGEST_STAY.toNanos()
+                            && !mailboxes.isLeaving(task.mailbox))) {
                 dismiss(team);
             }
         });
         mailboxes.stay(outnumberSlots(teams) ? Mailboxes.Stay.FOR_ONE_ORDER : Mailboxes.Stay.WHILE_NOBODY_WAITS);
         byte[] function = Order.pack(work);
-        Call<R> call = new Call<>();
+        Call<R> call = new Call<>(holders, usesWorkers);
         for (Placement.Team team : teams) {
             List<Integer> asked =
                     team.agents().stream().filter(i -> i < inputs.size()).toList();
@@ -80,6 +102,15 @@ final class StandingTasks implements AutoCloseable {
             }
         }
         return call;
+    }
+
+    /** The driver knows of a loss long before a task that fetches slices gives up. */
+    private void requireAlive(Set<String> holders) {
+        for (String executor : holders) {
+            if (LostExecutors.isLost(context.sc(), executor)) {
+                throw new ShardsLostException(LostExecutors.describe(context.sc(), executor));
+            }
+        }
     }
 
     private static boolean outnumberSlots(List<Placement.Team> teams) {
@@ -94,22 +125,22 @@ final class StandingTasks implements AutoCloseable {
         return AgentJob.submit(context, partitions, agents, task);
     }
 
-    private Hired hire(Placement.Team team) {
-        Mailbox mailbox = new Mailbox();
-        StandingTask task = mailboxes.add(mailbox);
+    private HiredTask hire(Placement.Team team) {
+        Mailbox mailbox = new Mailbox(team.executor());
         String members = team.agents().stream().map(String::valueOf).collect(Collectors.joining(", "));
-        labels.describe(context, "agents " + members);
-        AgentJob<Integer> job =
-                AgentJob.submit(context, partitions, team.agents().subList(0, 1), task);
-        return new Hired(task, mailbox, job, System.nanoTime());
+        return new HiredTask(context.sc(), mailbox, mailboxes.add(mailbox), arePinned, task -> {
+            labels.describe(context, "agents " + members);
+            context.setInterruptOnCancel(!Cancellation.isOutlasted(context));
+            return AgentJob.submit(context, partitions, team.agents().subList(0, 1), task);
+        });
     }
 
     private void dismiss(Placement.Team team) {
-        Hired gone = hired.remove(team);
-        ending.removeIf(AgentJob::isCompleted);
+        HiredTask gone = hired.remove(team);
+        ending.removeIf(task -> task.job().isCompleted() && !task.isAtWork());
         if (gone != null) {
             mailboxes.remove(gone.task);
-            ending.add(gone.job);
+            ending.add(gone);
         }
     }
 
@@ -118,23 +149,40 @@ final class StandingTasks implements AutoCloseable {
     public void close() {
         List.copyOf(hired.keySet()).forEach(this::dismiss);
         long begin = System.nanoTime();
-        for (AgentJob<Integer> job : ending) {
-            job.endWithin(SECONDS_TO_END - (System.nanoTime() - begin) * 1e-9);
+        while (ending.stream().anyMatch(HiredTask::isAtWork)
+                && System.nanoTime() - begin < secondsToEnd * 1e9
+                && !Thread.currentThread().isInterrupted()
+                && !context.sc().isStopped()) {
+            LockSupport.parkNanos(LOOK_NANOS / 10);
+        }
+        for (HiredTask task : ending) {
+            if (task.isAtWork() || task.mailbox.attempts.isEmpty() || secondsToEnd > SECONDS_TO_END) {
+                task.abort();
+            } else {
+                task.job().endWithin(SECONDS_TO_END - (System.nanoTime() - begin) * 1e-9);
+            }
         }
         mailboxes.close();
     }
 
     /** One function at work in the tasks. */
     final class Call<R> implements AgentWork {
-        private record Share(List<Integer> agents, Order order, Hired by, CompletableFuture<byte[]> answer) {}
+        private record Share(List<Integer> agents, HiredTask by, CompletableFuture<byte[]> answer) {}
 
         private final Map<Placement.Team, Share> shares = new HashMap<>();
+        private final Set<String> holders;
+        private final boolean usesWorkers;
+
+        private Call(Set<String> holders, boolean usesWorkers) {
+            this.holders = holders;
+            this.usesWorkers = usesWorkers;
+        }
 
         private void post(Placement.Team team, List<Integer> agents, Order order) {
-            Hired task = hired.computeIfAbsent(team, StandingTasks.this::hire);
+            HiredTask task = hired.computeIfAbsent(team, StandingTasks.this::hire);
             Optional<CompletableFuture<byte[]>> answer = task.mailbox.post(order);
             if (answer.isPresent()) {
-                shares.put(team, new Share(agents, order, task, answer.get()));
+                shares.put(team, new Share(agents, task, answer.get()));
             } else {
                 dismiss(team);
                 post(team, agents, order);
@@ -147,15 +195,33 @@ final class StandingTasks implements AutoCloseable {
             long begin = System.nanoTime();
             try {
                 while (!answeredWithin((long) Math.min(LOOK_NANOS, seconds * 1e9 - (System.nanoTime() - begin)))) {
-                    Map.copyOf(shares).forEach(this::lookAfter);
+                    throwFailure();
+                    requireAlive(holders);
+                    shares.values().forEach(share -> share.by.keepGoing(share.answer::isDone));
                     if (System.nanoTime() - begin >= seconds * 1e9) {
                         return false;
                     }
                 }
+                throwFailure();
                 return true;
             } catch (Exception e) { // Spark's exceptions are checked but not declared
-                shares.forEach(this::abandon);
+                boolean mayFinish = usesWorkers && e instanceof ShardsLostException;
+                secondsToEnd = mayFinish ? SECONDS_TO_SURVIVE : SECONDS_TO_END;
+                shares.forEach((team, share) -> {
+                    dismiss(team);
+                    if (!mayFinish && !share.answer.isDone()) {
+                        share.by.abort();
+                    }
+                });
                 throw e;
+            }
+        }
+
+        private void throwFailure() {
+            for (Share share : shares.values()) {
+                if (share.answer.isDone() && Order.isFailure(share.answer.join())) {
+                    Order.results(share.answer.join());
+                }
             }
         }
 
@@ -172,27 +238,6 @@ final class StandingTasks implements AutoCloseable {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new CancellationException("The job was interrupted");
-            }
-        }
-
-        /** A job that has ended without the answer has failed, or one attempt of its task has ended beside another. */
-        private void lookAfter(Placement.Team team, Share share) {
-
-            if (share.answer.isCompletedExceptionally()) {
-                throw Failures.unchecked(
-                        share.answer.handle((bytes, loss) -> loss).join());
-            }
-            // Waiting also releases a task whose executor is gone. The answer may arrive meanwhile.
-            if (!share.answer.isDone() && share.by.job.await(0) && !share.answer.isDone()) {
-                dismiss(team);
-                post(team, share.agents, share.order);
-            }
-        }
-
-        private void abandon(Placement.Team team, Share share) {
-            dismiss(team);
-            if (!share.answer.isDone()) {
-                share.by.job.cancel();
             }
         }
 
@@ -219,8 +264,11 @@ final class StandingTasks implements AutoCloseable {
         public List<AgentsLate.Agent> late(List<String> hosts) {
             List<AgentsLate.Agent> late = new ArrayList<>();
             for (Share share : shares.values()) {
-                if (!share.answer.isDone()) {
-                    for (AgentsLate.Agent task : share.by.job.late(hosts)) {
+                if (!share.answer.isDone() && share.by.job().isCompleted()) {
+                    String stage = "waiting for a core of executor " + share.by.mailbox.executor;
+                    share.agents.forEach(agent -> late.add(new AgentsLate.Agent(agent, hosts.get(agent), "", stage)));
+                } else if (!share.answer.isDone()) {
+                    for (AgentsLate.Agent task : share.by.job().late(hosts)) {
                         share.agents.forEach(agent ->
                                 late.add(new AgentsLate.Agent(agent, task.host(), task.executor(), task.stage())));
                     }
@@ -232,7 +280,7 @@ final class StandingTasks implements AutoCloseable {
                         late.stream().map(AgentsLate.Agent::executor).collect(Collectors.toCollection(HashSet::new));
                 hired.forEach((team, task) -> {
                     if (asked.add(team.executor())) {
-                        late.addAll(task.job.silent(hosts));
+                        late.addAll(task.job().silent(hosts));
                     }
                 });
             }

@@ -37,6 +37,18 @@ final class CheckpointTimerTest {
     }
 
     @Test
+    void faultsShortenItToTheOptimum() {
+        timer.wrote(2_000_000_000L);
+        seconds += 19;
+        assertThat(timer.isDue(100)).isFalse();
+        seconds++;
+        assertThat(timer.isDue(100)).isTrue();
+        assertThat(timer.isDue(10_000)).isFalse();
+        seconds += 10;
+        assertThat(timer.isDue(10_000)).isTrue();
+    }
+
+    @Test
     void zeroIsNeverDue() {
         CheckpointTimer never = timer(0);
         seconds += 1000;

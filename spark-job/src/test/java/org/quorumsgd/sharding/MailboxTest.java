@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class MailboxTest {
     private static final Order ORDER = new Order(new byte[0], new byte[0]);
 
-    private final Mailbox mailbox = new Mailbox();
+    private final Mailbox mailbox = new Mailbox("");
 
     /** Of an executor that Spark has given up while it still runs. */
     @Test
@@ -20,8 +20,8 @@ final class MailboxTest {
         Attempt earlier = new Attempt();
         Attempt later = new Attempt();
         CompletableFuture<byte[]> first = mailbox.post(ORDER).orElseThrow();
-        mailbox.asked(earlier, Mailbox.NO_ORDER, "");
-        mailbox.asked(later, Mailbox.NO_ORDER, "");
+        mailbox.asked(earlier, Mailbox.NO_ORDER, new byte[0]);
+        mailbox.asked(later, Mailbox.NO_ORDER, new byte[0]);
         mailbox.asked(later, 1, new byte[] {1});
         CompletableFuture<byte[]> second = mailbox.post(ORDER).orElseThrow();
 
@@ -37,7 +37,7 @@ final class MailboxTest {
         Attempt task = new Attempt();
         assertThat(mailbox.closeIfIdle()).isFalse();
         assertThat(mailbox.post(ORDER)).isPresent();
-        mailbox.asked(task, Mailbox.NO_ORDER, "");
+        mailbox.asked(task, Mailbox.NO_ORDER, new byte[0]);
         assertThat(mailbox.closeIfIdle()).isFalse();
 
         mailbox.asked(task, 1, new byte[0]);

@@ -333,8 +333,8 @@ final class ShardedEnsembleTest {
     void anotherExecutorFetchesResidentMomentsAndTheChangesOfTheQuorum() {
         SliceBlocks.Holder here = SliceBlocks.Holder.here();
         SliceBlocks.Holder remote = new SliceBlocks.Holder("other", here.host(), here.port());
-        ShardTasks workers =
-                new ShardTasks(context, new JobLabels("changes", "test", 1), 2, DeadlineRule.WAIT, LEAVES_ROOM);
+        ShardTasks workers = new ShardTasks(
+                context, new JobLabels("changes", "test", 1), 2, DeadlineRule.WAIT, LEAVES_ROOM, new Residents(false));
         List<Integer> groups = List.of(workers.newGroup(), workers.newGroup());
         Vector before = PROBLEM.start(0).position();
         Vector after = before.copy();
@@ -471,7 +471,9 @@ final class ShardedEnsembleTest {
 
     /** All blocks of RDDs but the one of which the driver is told. */
     private static List<BlockId> slices() {
-        return JavaConverters.seqAsJavaList(blocks().getMatchingBlockIds(BlockId::isRDD)).stream()
+        return JavaConverters.seqAsJavaList(
+                        blocks().getMatchingBlockIds(block -> SliceId.of(block).isPresent()))
+                .stream()
                 .distinct()
                 .filter(block -> !blocks().master().contains(block))
                 .toList();
@@ -518,7 +520,8 @@ final class ShardedEnsembleTest {
                 agents,
                 rules.coupled(),
                 DeadlineRule.WAIT,
-                heap);
+                heap,
+                new Residents(false));
     }
 
     /** Differs by agent, step and coordinate as a normal one does, whose draws would take most of these tests' time. */

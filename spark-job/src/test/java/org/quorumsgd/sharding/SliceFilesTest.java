@@ -51,7 +51,7 @@ final class SliceFilesTest {
             assertThat(SliceFiles.here().isUsable()).isEqualTo(!enabled.contains(".io."));
             assertThat(remote.copy().sameBits(VALUES)).isTrue();
 
-            context.sc().unpersistRDD(group, true);
+            SliceId.free(context.env().blockManager().master(), group, true);
             DriverVector.offer(context.sc().newRddId(), VALUES);
             assertThatThrownBy(remote::copy).isInstanceOf(ShardsLostException.class);
         }

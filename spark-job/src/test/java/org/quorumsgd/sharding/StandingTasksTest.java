@@ -46,7 +46,7 @@ final class StandingTasksTest {
     @BeforeEach
     void begin() {
         placement = Placement.of(context, INPUTS.size());
-        tasks = new StandingTasks(context, new JobLabels("standing", "standing", 1), placement, INPUTS.size());
+        tasks = new StandingTasks(context, new JobLabels("standing", "standing", 1), placement, INPUTS.size(), true);
     }
 
     @AfterEach
@@ -82,7 +82,7 @@ final class StandingTasksTest {
         Set<Long> attempts = new HashSet<>();
         for (int call = 0; call < 3; call++) {
             StandingTasks.Call<Long> work =
-                    tasks.submit(apart, List.of(0), input -> TaskContext.get().taskAttemptId());
+                    tasks.submit(apart, List.of(0), input -> TaskContext.get().taskAttemptId(), Set.of(), false);
             assertThat(work.await(LONG_ENOUGH)).isTrue();
             attempts.addAll(work.answers());
         }
@@ -113,7 +113,9 @@ final class StandingTasksTest {
         StandingTasks.Call<Integer> call = tasks.submit(
                 placement.teams(2),
                 List.of(0, 1, 2),
-                new SharedSlots<>(Set.of("driver"), (input, turn) -> held(input)));
+                new SharedSlots<>(Set.of("driver"), (input, turn) -> held(input)),
+                Set.of(),
+                false);
         BEGUN.acquire(3);
         GO_ON.release(3);
 
@@ -194,7 +196,7 @@ final class StandingTasksTest {
     }
 
     private <R> StandingTasks.Call<R> submit(int teams, Order.Work<Integer, R> work) {
-        return tasks.submit(placement.teams(teams), INPUTS, work);
+        return tasks.submit(placement.teams(teams), INPUTS, work, Set.of(), false);
     }
 
     private <R> List<R> answers(int teams, Order.Work<Integer, R> work) {

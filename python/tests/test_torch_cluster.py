@@ -1,0 +1,141 @@
+"""Fits on two executors that are shared, killed, decommissioned or slow.
+
+Each test calls a function of this file in a process of its own, which has a cluster.
+"""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+import troubled
+from pyspark.ml.evaluation import RegressionEvaluator
+from pyspark.ml.tuning import CrossValidator, ParamGridBuilder
+from torch_models import digits
+from troubled import estimator, once, restarts, sha256, steps, table
+
+from quorumsgd import TrainingError
+
+
+def paced(rows):
+    time.sleep(0.1 * rows.training)
+
+
+def undisturbed(spark, directory):
+    return sha256(estimator(directory / "undisturbed").fit(table(spark)))
+
+
+def beside_another_job(spark, directory):
+    expected = undisturbed(spark, directory)
+    with ThreadPoolExecutor() as pool:
+        fit = pool.submit(estimator(directory, paced).fit, table(spark))
+        troubled.wait_for(lambda: any(each.number > 12 for each in steps(directory)))
+        spark.range(0, 1, 1, 1).selectExpr("reflect('java.lang.Thread', 'sleep', 8000L + id)").collect()
+        assert not fit.done()
+        fitted = fit.result()
+    assert sha256(fitted) == expected
+    assert not restarts(fitted)
+    assert len([each for each in steps(directory) if each.number > 0]) == 2 * 39
+
+    with ThreadPoolExecutor() as pool:
+        both = list(pool.map(lambda name: estimator(directory / name, paced).fit(table(spark)), "ab"))
+    assert [(sha256(each), restarts(each)) for each in both] == [(expected, [])] * 2
+    assert all(digits.ends(each.worker) for name in "ab" for each in steps(directory / name) if each.number > 0)
+
+
+def cross_validated(spark, directory):
+    base = estimator(directory, output_dir=directory)
+    grid = ParamGridBuilder().addGrid(base.getParam("learning-rate.initial"), [1e-3, 1e-4]).build()
+    validator = CrossValidator(
+        estimator=base, estimatorParamMaps=grid, evaluator=RegressionEvaluator(), numFolds=2, parallelism=2, seed=1
+    )
+    first, second = validator.fit(table(spark)).avgMetrics
+    summaries = [json.loads(each.read_text()) for each in directory.glob("*/summary.json")]
+    assert first != second
+    assert [each.get("faults") for each in summaries] == [None] * 5
+
+
+def killed(spark, directory):
+    expected = undisturbed(spark, directory)
+    hook = once(directory, 22, lambda: os.kill(digits.jvm(), signal.SIGKILL))
+    fitted = estimator(directory, hook, checkpoint_every_rounds=3).fit(table(spark))
+    (restart,) = restarts(fitted)
+    assert sha256(fitted) == expected
+    assert restart["cause"].startswith("Executor ")
+    assert " is lost (" in restart["cause"]
+    before, after = ({each.worker for each in steps(directory) if each.number == step} for step in (10, 39))
+    assert len(before & after) == 1
+
+
+def decommissioned(spark, directory):
+    expected = undisturbed(spark, directory)
+    leave = once(directory, 22, lambda: (os.kill(digits.jvm(), signal.SIGPWR), time.sleep(2)))
+    fitted = estimator(directory, leave).fit(table(spark))
+    (restart,) = restarts(fitted)
+    assert sha256(fitted) == expected
+    assert restart.pop("cause").startswith("Executors are decommissioned: ")
+    assert restart == {"after_round": 5, "lost_rounds": 0, "lost_seconds": 0}
+
+
+def slow(spark, directory):
+    def throttled(rows):
+        time.sleep(0.25 * (rows.training and troubled.executor() == "1"))
+
+    fitted = estimator(directory, throttled).fit(table(spark, 60))
+    assert fitted.summary["faults"] == {"restarts": [], "slow_executors": ["1"]}
+    assert len([each for each in fitted.warnings if each.startswith("Executor 1 on ") and " is slow" in each]) == 1
+
+
+def deserted(spark, directory):
+    context = spark.sparkContext._jsc.sc()
+    context.requestTotalExecutors(0, 0, spark._jvm.PythonUtils.toScalaMap({}))
+    spark.conf.set("spark.quorum.executors.timeout", "3s")
+    with pytest.raises(TrainingError, match=r"no executor has started within spark\.quorum\.executors\.timeout = 3s"):
+        estimator(directory, lambda rows: rows.step == 22 and os.kill(digits.jvm(), signal.SIGKILL)).fit(table(spark))
+
+
+def failed(spark, directory):
+    with pytest.raises(TrainingError, match=r"^The worker of agent \d on executor \d failed at step 22 with Conn"):
+        estimator(
+            directory, lambda rows: rows.step == 22 and troubled.lose_the_connection(), checkpoint_every_rounds=3
+        ).fit(table(spark))
+    assert list(directory.glob("hadoop/**/round-000000003"))
+    spark.stop()
+    assert not list(directory.glob("hadoop/**/round-*"))
+
+
+LEAVING = {"spark.decommission.enabled": True}
+MIGRATING = LEAVING | {f"spark.storage.decommission{kind}.enabled": True for kind in ("", ".rddBlocks")}
+
+
+@pytest.mark.parametrize(
+    ("scenario", "settings"),
+    [
+        (beside_another_job, {"spark.locality.wait": 0}),
+        (killed, {}),
+        (decommissioned, MIGRATING),
+        pytest.param(beside_another_job, {}, marks=pytest.mark.long),
+        pytest.param(cross_validated, {}, marks=pytest.mark.long),
+        pytest.param(decommissioned, LEAVING, marks=pytest.mark.long),
+        pytest.param(decommissioned, MIGRATING | {"spark.io.encryption.enabled": True}, marks=pytest.mark.long),
+        pytest.param(slow, {}, marks=pytest.mark.long),
+        pytest.param(deserted, {"spark.executor.cores": 1}, marks=pytest.mark.long),
+        pytest.param(failed, {}, marks=pytest.mark.long),
+    ],
+)
+def test_a_fit_on_executors(scenario, settings, tmp_path):
+    command = [sys.executable, __file__, scenario.__name__, tmp_path, json.dumps(settings)]
+
+    ended = subprocess.run(command, check=False, capture_output=True, text=True, timeout=600)
+
+    assert ended.returncode == 0, ended.stderr[-8000:]
+
+
+if __name__ == "__main__":
+    with troubled.cluster(Path(sys.argv[2]), json.loads(sys.argv[3])) as session:
+        globals()[sys.argv[1]](session, Path(sys.argv[2]))

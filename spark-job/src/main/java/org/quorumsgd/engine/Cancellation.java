@@ -1,0 +1,36 @@
+package org.quorumsgd.engine;
+
+import java.util.regex.Pattern;
+import org.apache.spark.TaskContext;
+import org.apache.spark.api.java.JavaSparkContext;
+
+/**
+ * A user's cancellation of Spark jobs, which pyspark also sends at Ctrl-C. A run that is to save its rounds must complete the current one, so each
+ * of its {@link AgentJob}s outlasts one cancellation.
+ */
+public final class Cancellation {
+    /** How Spark reports a cancellation by group, by tag or of all jobs; the engine cancels its own jobs by their ids. */
+    private static final Pattern BY_USER = Pattern.compile("cancelled job (group|tag)|cancellation of all jobs");
+
+    private static final String OUTLASTED = "quorum.outlastsCancellation";
+
+    private Cancellation() {}
+
+    public static boolean isCauseOf(Throwable failure) {
+        return BY_USER.matcher(String.valueOf(failure.getMessage())).find();
+    }
+
+    /** Applies to the jobs that this thread submits from now on. */
+    public static void outlast(JavaSparkContext context) {
+        context.setLocalProperty(OUTLASTED, "true");
+    }
+
+    /** Returns whether the jobs of this thread outlast it. */
+    public static boolean isOutlasted(JavaSparkContext context) {
+        return context.getLocalProperty(OUTLASTED) != null;
+    }
+
+    public static boolean isOutlastedBy(TaskContext task) {
+        return task.getLocalProperty(OUTLASTED) != null;
+    }
+}

@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.compress.Compression;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumDynamics;
-import org.quorumsgd.rule.CouplingRule;
 import org.quorumsgd.rule.Round;
 import org.quorumsgd.rule.Slice;
 import org.quorumsgd.rule.Tensor;
@@ -34,7 +34,7 @@ final class GroupRound implements Round {
     record Shared(
             VectorStore store,
             List<Tensor> tensors,
-            Merging merging,
+            QuorumRules rules,
             long step,
             boolean exchanged,
             boolean exchangesNext,
@@ -72,12 +72,14 @@ final class GroupRound implements Round {
         this.memory = new TreeMap<>(memory);
     }
 
-    /** Asks the rule for the gains and the update. Returns null if the quorum variable rests. */
-    @Nullable
-    Update decide(CouplingRule rule) {
-        gains = rule.gains(this);
-        Update update = rule.update(this);
-        return moves ? update : null;
+    /** Asks the rule for the gains and the update, and takes the {@link QuorumStep} with these arguments. */
+    QuorumStep.Taken exchange(long averaged, Compression back, @Nullable SliceFunction measures) {
+        QuorumRules rules = shared.rules;
+        gains = rules.rule().gains(this);
+        Update update = rules.rule().update(this);
+        QuorumStep step = new QuorumStep(
+                gains, moves ? update : null, rules.reporting(), averaged, step(), rules.merging(), back, measures);
+        return step.take(shared.store, inputs, rules.isPiecewise());
     }
 
     double[] decidedGains() {
@@ -86,10 +88,6 @@ final class GroupRound implements Round {
 
     Map<String, Double> reported() {
         return reported;
-    }
-
-    List<Vector> inputs() {
-        return inputs;
     }
 
     @Override
@@ -125,7 +123,7 @@ final class GroupRound implements Round {
     @Override
     public double sum(Term term) {
         return shared.store
-                .map("sum for the rule", inputs, new Piecewise(summing(term, gains, shared.merging)))
+                .map("sum for the rule", inputs, new Piecewise(summing(term, gains, shared.rules.merging())))
                 .sum(0);
     }
 

@@ -30,7 +30,6 @@ import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.rule.CouplingRule;
 import org.quorumsgd.rule.Tensor;
-import org.quorumsgd.rule.Update;
 import org.quorumsgd.schedule.Pace;
 import org.quorumsgd.schedule.Period;
 import org.quorumsgd.schedule.Plateau;
@@ -231,7 +230,7 @@ public final class QuorumLoop implements TrainingLoop {
         GroupRound.Shared shared = new GroupRound.Shared(
                 ensemble.store(),
                 tensors,
-                rules.merging(),
+                rules,
                 nextStep,
                 period.exchangesBefore(state.rounds()),
                 period.exchangesBefore(state.rounds() + 1),
@@ -246,7 +245,8 @@ public final class QuorumLoop implements TrainingLoop {
                 ofGroups.get(group),
                 ofGroup(configured, group),
                 state.rule().memory(group)));
-        List<QuorumStep.Taken> taken = forEachGroup(group -> exchange(ended.get(group)));
+        List<QuorumStep.Taken> taken = forEachGroup(group -> ended.get(group)
+                .exchange(state.averaged(), agentRules.compression().back(), measures));
         if (!taken.stream().allMatch(group -> Double.isFinite(group.quorumNorm()))) {
             reports = List.of();
             throw new DivergedException(
@@ -304,20 +304,6 @@ public final class QuorumLoop implements TrainingLoop {
                                 ? List.of()
                                 : Arrays.stream(gains).boxed().toList()));
         return record;
-    }
-
-    private QuorumStep.Taken exchange(GroupRound group) {
-        Update update = group.decide(rules.rule());
-        return new QuorumStep(
-                        group.decidedGains(),
-                        update,
-                        rules.reporting(),
-                        state.averaged(),
-                        group.step(),
-                        rules.merging(),
-                        agentRules.compression().back(),
-                        measures)
-                .take(ensemble.store(), group.inputs(), rules.isPiecewise());
     }
 
     /** Tells the rule the model's tensors. Without this call, it sees one that has all parameters. */

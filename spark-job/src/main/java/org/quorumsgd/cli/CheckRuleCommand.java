@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
@@ -54,15 +53,7 @@ final class CheckRuleCommand implements Callable<Integer> {
     private final PrintStream console = System.out;
 
     /** The training loss of each round shows where two runs part. */
-    private record Result(String way, String sha256, List<Double> losses) {
-        Optional<String> differenceFrom(Result other) {
-            int equal = Arrays.mismatch(losses.toArray(), other.losses.toArray());
-            return equal < 0 && sha256.equals(other.sha256)
-                    ? Optional.empty()
-                    : Optional.of("the runs " + other.way + " and " + way + " differ after round "
-                            + (equal < 0 ? losses.size() : equal));
-        }
-    }
+    private record Result(String way, String sha256, List<Double> losses) {}
 
     @Override
     public Integer call() throws IOException {
@@ -86,12 +77,15 @@ final class CheckRuleCommand implements Callable<Integer> {
                 return end.code;
             }
         }
-        Optional<String> difference = results.stream()
-                .flatMap(result -> result.differenceFrom(results.get(0)).stream())
-                .findFirst();
-        if (difference.isPresent()) {
-            throw InvalidInputException.of("Invalid algorithm: " + algorithm + " (expected the same bits, but "
-                    + difference.get() + "; they are in " + output + ")");
+        Result first = results.get(0);
+        for (Result other : results) {
+            int equal = Arrays.mismatch(first.losses.toArray(), other.losses.toArray());
+            if (equal >= 0 || !first.sha256.equals(other.sha256)) {
+                throw InvalidInputException.of(
+                        "Invalid algorithm: " + algorithm + " (expected the same bits, but the runs "
+                                + first.way + " and " + other.way + " differ after round "
+                                + (equal < 0 ? other.losses.size() : equal) + "; they are in " + output + ")");
+            }
         }
         output.getFileSystem(hadoop).delete(output, true);
         console.println(algorithm + " gives the same bits in these " + results.size() + " runs.");
@@ -124,19 +118,18 @@ final class CheckRuleCommand implements Callable<Integer> {
 
     private ExitCode train(RunLauncher launcher, Planner planner, List<PlannedRun> runs, List<Result> results)
             throws IOException {
-        for (PlannedRun planned : runs) {
-            PlannedRun run = planned;
-            if (results.isEmpty()) {
-                ExitCode end = launch(
-                        launcher,
-                        run.upTo(Math.max(1, Math.min(rounds, run.experiment().plannedRounds()) / 2)));
-                if (end != ExitCode.DONE) {
-                    return end;
-                }
-                // As with --resume, the rule is a new object.
-                run = planner.plan(Request.of(load(), run.output(), run.id()).resuming());
-            }
-            ExitCode end = launch(launcher, run.upTo(rounds));
+        PlannedRun paused = runs.get(0);
+        ExitCode end = launch(
+                launcher,
+                paused.upTo(Math.max(1, Math.min(rounds, paused.experiment().plannedRounds()) / 2)));
+        if (end != ExitCode.DONE) {
+            return end;
+        }
+        // As with --resume, the rule is a new object.
+        runs.set(
+                0, planner.plan(Request.of(load(), paused.output(), paused.id()).resuming()));
+        for (PlannedRun run : runs) {
+            end = launch(launcher, run.upTo(rounds));
             if (end != ExitCode.DONE) {
                 return end;
             }

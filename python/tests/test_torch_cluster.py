@@ -8,6 +8,7 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -40,12 +41,31 @@ def beside_another_job(spark, directory):
         fitted = fit.result()
     assert sha256(fitted) == expected
     assert not restarts(fitted)
-    assert len([each for each in steps(directory) if each.number > 0]) == 2 * 39
+    assert len([each for each in steps(directory) if each.number >= 10]) == 2 * 30
 
     with ThreadPoolExecutor() as pool:
         both = list(pool.map(lambda name: estimator(directory / name, paced).fit(table(spark)), "ab"))
     assert [(sha256(each), restarts(each)) for each in both] == [(expected, [])] * 2
-    assert all(digits.ends(each.worker) for name in "ab" for each in steps(directory / name) if each.number > 0)
+    assert all(digits.ends(each.worker) for name in "ab" for each in steps(directory / name) if each.number >= 10)
+
+
+def with_a_spare_executor(spark, directory):
+    """One of four executors is taken for good. Short fits share the others with a long one, and a core is always free."""
+    context = spark.sparkContext
+    endless = spark.range(0, 1, 1, 1).selectExpr("reflect('java.lang.Thread', 'sleep', 600000L + id)")
+    threading.Thread(target=endless.collect, daemon=True).start()
+    troubled.wait_for(context.statusTracker().getActiveJobsIds)
+    with ThreadPoolExecutor() as pool:
+        long = pool.submit(estimator(directory, lambda rows: time.sleep(0.1 * is_held_up(directory))).fit, table(spark, 900))
+        troubled.wait_for(lambda: any(each.number > 12 for each in steps(directory)))
+        short = [estimator(directory / name).fit(table(spark)) for name in "ab"]
+        assert not long.done()
+        (directory / "over").touch()
+        assert not any(map(restarts, [*short, long.result()]))
+
+
+def is_held_up(directory):
+    return not (directory / "over").exists()
 
 
 def cross_validated(spark, directory):
@@ -68,8 +88,8 @@ def killed(spark, directory):
     assert sha256(fitted) == expected
     assert restart["cause"].startswith("Executor ")
     assert " is lost (" in restart["cause"]
-    before, after = ({each.worker for each in steps(directory) if each.number == step} for step in (10, 39))
-    assert len(before & after) == 1
+    before, after = ([each.worker for each in steps(directory) if each.number == step] for step in (10, 39))
+    assert len(set(before[:2]) & set(after)) == 1
 
 
 def decommissioned(spark, directory):
@@ -120,6 +140,7 @@ MIGRATING = LEAVING | {f"spark.storage.decommission{kind}.enabled": True for kin
         (killed, {}),
         (decommissioned, MIGRATING),
         pytest.param(beside_another_job, {}, marks=pytest.mark.long),
+        pytest.param(with_a_spare_executor, {"spark.locality.wait": 0, "executors": 4}, marks=pytest.mark.long),
         pytest.param(cross_validated, {}, marks=pytest.mark.long),
         pytest.param(decommissioned, LEAVING, marks=pytest.mark.long),
         pytest.param(decommissioned, MIGRATING | {"spark.io.encryption.enabled": True}, marks=pytest.mark.long),
@@ -137,5 +158,5 @@ def test_a_fit_on_executors(scenario, settings, tmp_path):
 
 
 if __name__ == "__main__":
-    with troubled.cluster(Path(sys.argv[2]), json.loads(sys.argv[3])) as session:
+    with troubled.cluster(Path(sys.argv[2]), **json.loads(sys.argv[3])) as session:
         globals()[sys.argv[1]](session, Path(sys.argv[2]))

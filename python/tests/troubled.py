@@ -60,8 +60,8 @@ def estimator(directory, in_loss=None, in_prepare=None, **keys):
     )
 
 
-def cluster(directory, settings):
-    """Returns a session with two executors of one core, once they are there."""
+def cluster(directory, executors=2, **settings):
+    """Returns a session with executors of one core, once they are there."""
     usual = {
         "spark.ui.enabled": False,
         "spark.ui.showConsoleProgress": False,
@@ -70,8 +70,8 @@ def cluster(directory, settings):
         "spark.hadoop.hadoop.tmp.dir": str(directory / "hadoop"),
         "spark.executor.extraJavaOptions": "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
     }
-    spark = SparkSession.builder.master("local-cluster[2,1,1024]").config(map=usual | settings).getOrCreate()
-    wait_for(lambda: spark.sparkContext._jsc.sc().getExecutorMemoryStatus().size() == 3)
+    spark = SparkSession.builder.master(f"local-cluster[{executors},1,1024]").config(map=usual | settings).getOrCreate()
+    wait_for(lambda: spark.sparkContext._jsc.sc().getExecutorMemoryStatus().size() == 1 + executors)
     cloudpickle.register_pickle_by_value(digits)
     return spark
 

@@ -14,7 +14,10 @@ _LONGEST_CAUSE = 300
 def heading(error: BaseException) -> str:
     """Returns the lines that precede the traceback."""
     rows = progress.rows
-    when = "" if rows is None else f" at step {rows.step}" if rows.training else " in an evaluation"
+    if rows is not None:
+        when = f" at step {rows.step}" if rows.training else " in an evaluation"
+    else:
+        when = "" if progress.step is None else f" at or after step {progress.step}"
     cause = traceback.format_exception_only(error)[0].strip().partition("\n")[0][:_LONGEST_CAUSE]
     first = f"The worker{progress.whose} failed{when} with {cause}\n"
     try:

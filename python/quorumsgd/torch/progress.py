@@ -20,6 +20,8 @@ _PLUMBING = os.path.join("torch", "nn", "modules", "module.py")
 _count = 0
 _is_idle = False
 rows: "Rows | None" = None
+# The last step that has begun.
+step: int | None = None
 # The words that name the agent and its executor, once this is an agent's worker.
 whose: str | None = None
 
@@ -48,6 +50,7 @@ def watch(look_seconds: float, of_agent: str | None) -> None:
     _look_seconds, whose = look_seconds, of_agent
     if _signs < 0:
         _signs = os.dup(2)  # The user's code may redirect that.
+        faulthandler.enable(_signs, all_threads=False)  # A crash then leaves its stack in the last output.
         os.register_at_fork(before=_stop_timer, after_in_parent=_timer.release, after_in_child=_timer.release)
         begin_looking()
     _sign("")

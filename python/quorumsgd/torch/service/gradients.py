@@ -5,6 +5,7 @@ from functools import cached_property
 
 import numpy as np
 
+from quorumsgd.torch import progress
 from quorumsgd.torch.minibatches import Minibatch, Minibatches
 from quorumsgd.torch.notes import WAITING, Notes
 from quorumsgd.torch.service.building import Building
@@ -31,6 +32,7 @@ class Gradients:
         if self._rounds.has_diverged:
             return 0.0
         self._rounds.clock.step()
+        progress.step = step
         network = self._building.network
         if not network.preparer:
             return self._gradient(self._minibatches.take(step), parameters, buffers, result)

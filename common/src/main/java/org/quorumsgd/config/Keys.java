@@ -770,7 +770,7 @@ public final class Keys {
     public static final Key<Double> CHECKPOINT_EVERY_SECONDS = key("checkpoint.every-seconds", numberAtLeast(0), 30.0)
             .unit("seconds")
             .text(
-                    "A round that ends this long after the last checkpoint or RDD checkpoint writes a new one. The interval grows if writing either kind would take more than a tenth of the time. 0 counts only rounds.")
+                    "A round that ends this long after the last checkpoint or RDD checkpoint writes a new one. The interval grows if writing either kind would take more than a tenth of the time. Unless it is set, it shrinks after faults. 0 counts only rounds.")
             .free();
     public static final Key<Integer> CHECKPOINT_KEEP = key("checkpoint.keep", integerAtLeast(1), 2)
             .unit("checkpoints")
@@ -793,7 +793,8 @@ public final class Keys {
             .free();
     public static final Key<Double> DEADLINE_FLOOR_SECONDS = key("deadline.floor-seconds", numberAbove(0), 60.0)
             .unit("s")
-            .text("Shortest deadline. Rounds that load data, or that have no median yet, may take 10 times as long.")
+            .text(
+                    "Shortest deadline. Rounds that load data, or that have no median yet, may take 10 times as long. A Python worker without progress for that long is replaced.")
             .free();
     public static final Key<Double> DEADLINE_FRACTION = key("deadline.fraction", numberFromTo(0, 1), 0.5)
             .text("Share of the agents that must have reported before quorum-fraction continues without the others.")

@@ -1,6 +1,7 @@
 package org.quorumsgd.engine;
 
 import java.util.regex.Pattern;
+import org.apache.spark.SparkConf;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaSparkContext;
 
@@ -20,9 +21,13 @@ public final class Cancellation {
         return BY_USER.matcher(String.valueOf(failure.getMessage())).find();
     }
 
-    /** Applies to the jobs that this thread submits from now on. */
+    /** Applies to the jobs that this thread submits from now on, unless Spark would kill an executor whose cancelled task goes on. */
     public static void outlast(JavaSparkContext context) {
-        context.setLocalProperty(OUTLASTED, "true");
+        SparkConf conf = context.sc().conf();
+        if (!conf.getBoolean("spark.task.reaper.enabled", false)
+                || conf.getTimeAsMs("spark.task.reaper.killTimeout", "-1") <= 0) {
+            context.setLocalProperty(OUTLASTED, "true");
+        }
     }
 
     /** Returns whether the jobs of this thread outlast it. */

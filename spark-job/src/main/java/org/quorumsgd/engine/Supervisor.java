@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.apache.spark.TaskContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.agent.Objective;
@@ -20,6 +21,11 @@ public record Supervisor(String runId, int agent) {
     private static final ThreadLocal<@Nullable Supervisor> OF_THREAD = new ThreadLocal<>();
     private static final Map<String, Integer> DOUBLINGS = new ConcurrentHashMap<>();
     private static final Map<Supervisor, LostObjectiveException> LOSSES = new ConcurrentHashMap<>();
+
+    /** The last hang that has ended a task here. Spark's further attempts would each wait for it again. */
+    private static volatile @Nullable GivenUp givenUp;
+
+    private record GivenUp(int stage, LostObjectiveException hang) {}
 
     /** Returns the supervisor of the workers that this thread starts now. */
     public static Supervisor current() {
@@ -42,12 +48,20 @@ public record Supervisor(String runId, int agent) {
 
     /** Does what {@link LostObjectiveException#retrying} does, and warns of each loss if that helps. */
     public <R> R retrying(Supplier<R> work) {
+        TaskContext task = TaskContext.get();
+        GivenUp before = givenUp;
+        if (task != null && task.attemptNumber() > 0 && before != null && before.stage == task.stageId()) {
+            throw before.hang;
+        }
         List<LostObjectiveException> losses = new ArrayList<>();
         R result = LostObjectiveException.retrying(() -> {
             try {
                 return work.get();
             } catch (LostObjectiveException e) {
                 losses.add(e);
+                if (task != null && e.isHang() && losses.size() == LostObjectiveException.ATTEMPTS) {
+                    givenUp = new GivenUp(task.stageId(), e);
+                }
                 throw e;
             }
         });

@@ -148,7 +148,7 @@ final class Fit {
                 throw new CancellationException();
             }
         } catch (Exception e) { // Spark's exceptions are checked but not declared
-            isLeftToResume = isResumable && (isKept() || !training.isCancelledBy(e)) && hasCheckpoint();
+            isLeftToResume = isResumable && hasCheckpoint();
             throw e;
         }
         if (end != ExitCode.DONE) {

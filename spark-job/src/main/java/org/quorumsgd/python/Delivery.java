@@ -63,6 +63,7 @@ public record Delivery(PythonProblem problem, long step) implements Serializable
         List<Found> found = Tasks.run(
                 context,
                 problem.interpreter(),
+                problem.configuration(),
                 tasks,
                 "held-out rows",
                 (worker, task) -> here(worker, saved, task, tasks));
@@ -112,7 +113,6 @@ public record Delivery(PythonProblem problem, long step) implements Serializable
 
     private Found here(Worker worker, Model saved, int task, int tasks) {
         HeldOutRows rows = new HeldOutRows(problem, worker);
-        worker.watch(problem.configuration());
         worker.send("require_versions", problem.trial().model().versions());
         problem.trial().model().buildTrained(worker);
         worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());

@@ -5,12 +5,14 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.LostObjectiveException;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,11 +53,11 @@ final class ForkServer {
     }
 
     /** Returns a new worker, which the caller destroys, or nothing if a wrapper hides Python's processes from this JVM, as a container does. */
-    static Optional<Process> fork(ProcessBuilder command) {
+    static Optional<Process> fork(ProcessBuilder command, @Nullable Configuration watched) {
         ForkServer server = take(command);
         Optional<Process> worker = Optional.empty();
         try {
-            worker = server.fork();
+            worker = server.fork(watched);
             return worker;
         } finally {
             if (worker.isEmpty()) {
@@ -97,16 +99,17 @@ final class ForkServer {
         }
     }
 
-    private synchronized Optional<Process> fork() {
+    private synchronized Optional<Process> fork(@Nullable Configuration watched) {
         if (failure != null) {
             throw failure;
         }
         ForkedProcess.Address address;
-        try {
+        try (HangWatch watch =
+                watched == null ? null : new HangWatch(process, watched, () -> true, hang -> failure = hang)) {
             send("fork");
             address = process.messages().read(ForkedProcess.Address.class);
         } catch (IOException e) {
-            throw fail(process.lost(""));
+            throw fail(Objects.requireNonNullElseGet(failure, () -> process.lost("")));
         } catch (InvalidInputException | PythonException e) {
             throw fail(e);
         }

@@ -19,6 +19,7 @@ import org.quorumsgd.engine.Supervisor;
 final class HangWatch implements AutoCloseable {
     private static final int LOOKS_PER_FLOOR = 10;
     private static final int FLOORS_TO_HANG = 10;
+    private static final double FLOOR_OF_IMPORTS_SECONDS = 20;
     private static final double SHORTEST_LOOK_SECONDS = 0.05;
     private static final double LONGEST_LOOK_SECONDS = 3600;
 
@@ -60,12 +61,14 @@ final class HangWatch implements AutoCloseable {
         long looks = 0;
         String reported = "";
         while (sleeps()) {
-            long progress = process.progress(); // It stays 0 if a wrapper hides the worker's output.
-            looks = progress == seen && progress > 0 && isAwaited.getAsBoolean() ? looks + 1 : 0;
+            long progress = process.progress();
+            looks = progress == seen && isAwaited.getAsBoolean() ? looks + 1 : 0;
             seen = progress;
-            String stall = 2 * looks >= LOOKS_PER_FLOOR ? process.stall() : "";
+            double floor =
+                    Math.max(floorSeconds, progress > 0 ? LOOKS_PER_FLOOR * lookSeconds : FLOOR_OF_IMPORTS_SECONDS);
+            String stall = 2 * looks * lookSeconds >= floor ? process.stall() : "";
             int doublings = supervisor.doublings();
-            double limit = Math.max(floorSeconds, LOOKS_PER_FLOOR * lookSeconds) * (FLOORS_TO_HANG << doublings);
+            double limit = floor * (FLOORS_TO_HANG << doublings);
             if (givesUp && looks * lookSeconds >= limit) {
                 supervisor.doubleUpTo(doublings + 1);
                 hung.accept(new Hang(String.format(

@@ -48,7 +48,6 @@ final class PythonObjective implements Objective {
         this.residence = new WorkerResidence(
                 worker, problem.usesOwnOptimiser(), problem.trial().findings(), configuration);
         this.streams = new RandomStreams(configuration.value(Keys.SEED));
-        worker.watch(configuration);
         problem.trial().model().open(worker);
         worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());
         int size = worker.map(

@@ -84,6 +84,6 @@ public record PythonProblem(
 
     @Override
     public Objective open(int agent) {
-        return Worker.start(interpreter, trial.id(), worker -> new PythonObjective(this, agent, worker));
+        return Worker.start(interpreter, trial.id(), configuration, worker -> new PythonObjective(this, agent, worker));
     }
 }

@@ -3,6 +3,7 @@ package org.quorumsgd.python;
 import java.io.Serializable;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.schedule.ReduceOnPlateau;
 import org.quorumsgd.schedule.Schedule;
 
@@ -42,7 +43,12 @@ public record Scheduler(
 
     /** Lets a worker step the scheduler through a run of so many steps, if the model has one. */
     public static Scheduler of(
-            JavaSparkContext context, Interpreter interpreter, Trial trial, long steps, double epochSteps) {
+            JavaSparkContext context,
+            Interpreter interpreter,
+            Configuration configuration,
+            Trial trial,
+            long steps,
+            double epochSteps) {
         String interval = trial.findings().schedulerInterval();
         if (interval == null) {
             return none(steps, epochSteps);
@@ -52,6 +58,7 @@ public record Scheduler(
         return Tasks.beforeTraining(
                 context,
                 interpreter,
+                configuration,
                 trial.id(),
                 (worker, task) -> {
                     model.build(worker);

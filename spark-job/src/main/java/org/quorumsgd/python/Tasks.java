@@ -14,6 +14,7 @@ import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.engine.Supervisor;
 
@@ -36,26 +37,38 @@ final class Tasks {
      * @param rows those that the user's code must run on, for the error message
      * @throws InvalidInputException if Python cannot be started, or the model is rejected or raises an exception
      */
-    static <T> List<T> run(JavaSparkContext context, Interpreter interpreter, int tasks, String rows, Work<T> work) {
+    static <T> List<T> run(
+            JavaSparkContext context,
+            Interpreter interpreter,
+            Configuration configuration,
+            int tasks,
+            String rows,
+            Work<T> work) {
         return results(each(context, tasks)
-                .map(task -> here(interpreter, null, task, rows, work))
+                .map(task -> here(interpreter, configuration, null, task, rows, work))
                 .collect());
     }
 
     /** Runs one task before training, while so many others build the model. Their workers may go on as agents of that trial. */
     static <T> T beforeTraining(
-            JavaSparkContext context, Interpreter interpreter, UUID trial, Work<T> work, int others, Work<?> build) {
+            JavaSparkContext context,
+            Interpreter interpreter,
+            Configuration configuration,
+            UUID trial,
+            Work<T> work,
+            int others,
+            Work<?> build) {
         String rows = "training rows";
         List<Answer<T>> answers = each(context, 1 + others)
                 .map(task -> {
                     boolean builds = task > 0 && !SparkEnv.get().executorId().equals("driver");
                     boolean isFirst = ReadyWorker.claim(trial, () -> {
                         if (builds) {
-                            here(interpreter, trial, task, rows, build);
+                            here(interpreter, configuration, trial, task, rows, build);
                         }
                     });
                     if (task == 0) {
-                        return here(interpreter, trial, task, rows, work);
+                        return here(interpreter, configuration, trial, task, rows, work);
                     }
                     if (!builds || !isFirst) {
                         ForkServer.importAhead(interpreter);
@@ -87,15 +100,21 @@ final class Tasks {
     }
 
     private static <T> Answer<T> here(
-            Interpreter interpreter, @Nullable UUID trial, int task, String rows, Work<T> work) {
+            Interpreter interpreter,
+            Configuration configuration,
+            @Nullable UUID trial,
+            int task,
+            String rows,
+            Work<T> work) {
         Supervisor supervisor = new Supervisor(UUID.randomUUID().toString(), Supervisor.NO_AGENT);
-        Supplier<Answer<T>> attempt = () -> supervisor.supervising(() -> Worker.start(interpreter, trial, worker -> {
-            T result = work.in(worker, task);
-            if (trial == null || !ReadyWorker.keep(trial, worker)) {
-                worker.close();
-            }
-            return new Answer<>(result, List.of());
-        }));
+        Supplier<Answer<T>> attempt =
+                () -> supervisor.supervising(() -> Worker.start(interpreter, trial, configuration, worker -> {
+                    T result = work.in(worker, task);
+                    if (trial == null || !ReadyWorker.keep(trial, worker)) {
+                        worker.close();
+                    }
+                    return new Answer<>(result, List.of());
+                }));
         try {
             // Before training, an exception is nearly always a mistake in the model, and costs no work.
             return supervisor.retrying(trial == null ? attempt : () -> rejecting(rows, attempt));

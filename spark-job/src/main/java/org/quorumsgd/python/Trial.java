@@ -167,6 +167,7 @@ public record Trial(
                     return Tasks.beforeTraining(
                                     context,
                                     interpreter,
+                                    configuration,
                                     id,
                                     (worker, task) -> here(
                                             worker,
@@ -205,7 +206,6 @@ public record Trial(
     /** Names the model with the first agent's initial values, and returns the seed of the run, which the model may have chosen. */
     private static long begin(
             Worker worker, Configuration configuration, Open open, PythonCode code, PythonCode.Run run) {
-        worker.watch(configuration);
         long seed = configuration.value(Keys.SEED);
         build(worker, seed, code, run, 0);
         if (open.seed) {

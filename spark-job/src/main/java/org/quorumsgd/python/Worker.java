@@ -37,13 +37,16 @@ final class Worker implements AutoCloseable {
     private volatile @Nullable HangWatch watch;
     private volatile boolean isAwaited;
 
+    /** If it has, but has given no sign of progress, a wrapper hides its output and it cannot be watched. */
+    private volatile boolean hasAnswered;
+
     /** What has ended the process. Every later call reports it too. */
     private volatile @Nullable RuntimeException failure;
 
-    private Worker(Interpreter interpreter) {
+    private Worker(Interpreter interpreter, @Nullable Configuration watched) {
         gpu = WorkerGpus.take(interpreter.gpus());
         try {
-            process = WorkerProcess.of(interpreter.command(gpu));
+            process = WorkerProcess.of(interpreter.command(gpu), watched);
         } catch (RuntimeException e) {
             gpu.ifPresent(WorkerGpus::giveBack);
             throw e;
@@ -53,14 +56,23 @@ final class Worker implements AutoCloseable {
 
     /** Starts a worker and prepares it. It is closed if that fails. */
     static <T> T start(Interpreter interpreter, Function<Worker, T> prepare) {
-        return start(interpreter, null, prepare);
+        return start(interpreter, null, null, prepare);
     }
 
-    /** Does the same, with the {@link ReadyWorker} of a trial if there is one. */
-    static <T> T start(Interpreter interpreter, @Nullable UUID trial, Function<Worker, T> prepare) {
-        Worker worker = ReadyWorker.take(trial).orElseGet(() -> new Worker(interpreter));
+    /**
+     * Does the same, with the {@link ReadyWorker} of a trial if there is one.
+     *
+     * @param watched the configuration of the run, if a {@link HangWatch} is wanted
+     */
+    static <T> T start(
+            Interpreter interpreter,
+            @Nullable UUID trial,
+            @Nullable Configuration watched,
+            Function<Worker, T> prepare) {
+        Worker worker = ReadyWorker.take(trial).orElseGet(() -> new Worker(interpreter, watched));
         boolean prepared = false;
         try {
+            Optional.ofNullable(watched).ifPresent(worker::watch);
             T result = prepare.apply(worker);
             prepared = true;
             return result;
@@ -72,9 +84,13 @@ final class Worker implements AutoCloseable {
     }
 
     /** Lets the current {@link Supervisor} watch it from now on, in place of an earlier one. */
-    synchronized void watch(Configuration configuration) {
+    private synchronized void watch(Configuration configuration) {
         Optional.ofNullable(watch).ifPresent(HangWatch::close);
-        HangWatch next = new HangWatch(process, configuration, () -> isAwaited, hang -> failure = hang);
+        HangWatch next = new HangWatch(
+                process,
+                configuration,
+                () -> isAwaited && (!hasAnswered || process.progress() > 0),
+                hang -> failure = hang);
         watch = next;
         send("watch", next.lookSeconds, next.supervisor.agent() == Supervisor.NO_AGENT ? null : next.whose());
     }
@@ -176,7 +192,9 @@ final class Worker implements AutoCloseable {
     private <T> T read(Class<T> type) {
         isAwaited = true;
         try {
-            return messages.read(type);
+            T answer = messages.read(type);
+            hasAnswered = true;
+            return answer;
         } catch (PythonException | InvalidInputException e) {
             failure = e;
             throw e;

@@ -17,6 +17,7 @@ public final class WorkerDevice {
         return Tasks.run(
                         context,
                         Interpreter.of(context.sc(), configuration),
+                        configuration,
                         tasks,
                         "device",
                         (worker, task) -> worker.ask(String.class, "device_type"))

@@ -96,7 +96,8 @@ final class WorkerOutput {
             parts.add("the Python process " + worker + " or a child holds the GIL in "
                     + String.join(" < ", framesWithGil));
         }
-        return parts.isEmpty() ? "the Python process " + worker + " is stopped or swapping" : String.join("; ", parts);
+        String unknown = progress == 0 ? " is still importing its libraries" : " is stopped or swapping";
+        return parts.isEmpty() ? "the Python process " + worker + unknown : String.join("; ", parts);
     }
 
     /** Waits so long for the end of the output, and returns its last lines. */

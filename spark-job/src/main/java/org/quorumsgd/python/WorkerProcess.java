@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.LostObjectiveException;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,11 +31,11 @@ final class WorkerProcess {
     }
 
     /** Returns a new worker, from a {@link ForkServer} if the command asks for that. */
-    static WorkerProcess of(ProcessBuilder command) {
+    static WorkerProcess of(ProcessBuilder command, @Nullable Configuration watched) {
         if (!command.environment().containsKey(Interpreter.FORKS)) {
             return start(command);
         }
-        Optional<Process> forked = ForkServer.fork(command);
+        Optional<Process> forked = ForkServer.fork(command, watched);
         command.environment().remove(Interpreter.FORKS);
         return forked.map(process -> new WorkerProcess(command, process)).orElseGet(() -> start(command));
     }

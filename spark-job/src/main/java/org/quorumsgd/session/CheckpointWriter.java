@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
@@ -156,10 +157,10 @@ final class CheckpointWriter implements AutoCloseable {
         }
     }
 
-    /** @param nanos that the attempt took; a long one postpones the next */
+    /** @param nanos that the attempt took; a long one postpones the next, and none counts as free */
     private void discard(int rounds, long nanos, IOException failure) {
         checkpoints.discard(rounds);
-        timer.wrote(nanos);
+        timer.wrote(Math.max(nanos, TimeUnit.SECONDS.toNanos(1)));
         warn(rounds, failure);
     }
 

@@ -37,7 +37,6 @@ final class CouplingWatch {
     private final AlarmRules alarms;
     private final ExchangeShare exchanges = new ExchangeShare();
     private double firstLoss = Double.NaN;
-    private boolean hasWarnedOfTime;
 
     CouplingWatch(Experiment experiment, RunWarnings warnings) {
         this.experiment = experiment;
@@ -60,8 +59,7 @@ final class CouplingWatch {
         long done = round.record().round() + 1L;
         String advice = exchanges.after(done, round.wallSeconds(), round.overheadSeconds());
         boolean restartWouldPay = round.wallSeconds() / done * (experiment.plannedRounds() - done) > 60;
-        if (!advice.isEmpty() && !hasWarnedOfTime && restartWouldPay) {
-            hasWarnedOfTime = true;
+        if (!advice.isEmpty() && restartWouldPay && !warnings.has("The exchanges take")) {
             warnings.addUnlessNested("The " + advice + otherSettings());
         }
     }

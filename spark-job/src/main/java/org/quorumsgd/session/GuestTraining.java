@@ -194,7 +194,7 @@ public final class GuestTraining {
     private <T> T await(FutureTask<T> task, Thread thread) {
         boolean interrupted = false;
         boolean insists = false;
-        boolean isTold = false;
+        int savingPolls = 0;
         boolean forced = false;
         long calmUntil = System.nanoTime() + GRACE_NANOS;
         try {
@@ -202,7 +202,8 @@ public final class GuestTraining {
                 try {
                     return task.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (InterruptedException e) {
-                    insists = interrupted;
+                    // The first Ctrl-C may come twice at once: as an interruption, and as pyspark's cancellation.
+                    insists = interrupted || savingPolls * POLL_MILLIS > 1000;
                     calmUntil = insists && !forced ? System.nanoTime() : calmUntil;
                     interrupted = true;
                     stop();
@@ -212,10 +213,9 @@ public final class GuestTraining {
                     if (!stopping) {
                         calmUntil = System.nanoTime() + GRACE_NANOS;
                     } else if (savesOnStop && interruption.hasUnsaved() && !insists && !forced && timedOut == null) {
-                        if (!isTold) {
-                            console.note("Stopping after this round, with a checkpoint. Another Ctrl-C stops at once.");
+                        if (savingPolls++ == 0) {
+                            console.note("Saving the completed rounds. Another Ctrl-C stops at once.");
                         }
-                        isTold = true;
                         calmUntil = System.nanoTime() + GRACE_NANOS;
                     } else if (System.nanoTime() - calmUntil > 0) {
                         cancelJobs();
@@ -241,16 +241,11 @@ public final class GuestTraining {
         }
     }
 
-    /** Returns whether a failure comes from the caller's wish to stop. */
-    public boolean isCancelledBy(Throwable failure) {
-        return timedOut == null && (stopping || Cancellation.isCauseOf(failure));
-    }
-
     private RuntimeException failure(Throwable cause) {
         if (timedOut != null) {
             return new IllegalStateException("Training has failed, because " + timedOut, cause);
         }
-        if (isCancelledBy(cause)) {
+        if (stopping || Cancellation.isCauseOf(cause)) {
             return (RuntimeException) new CancellationException("Training was cancelled").initCause(cause);
         }
         return cause instanceof IOException e ? new UncheckedIOException(e) : rethrow(cause);

@@ -11,6 +11,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
+import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
@@ -109,6 +110,11 @@ record RunTask(
         } catch (InvalidInputException e) {
             return new End(ExitCode.INVALID_INPUT, new ArrayList<>(e.problems()));
         } catch (UnwrittenException | WriterMark.SupersededException e) {
+            return new End(ExitCode.FAILED, new ArrayList<>(List.of(String.valueOf(e.getMessage()))));
+        } catch (LostObjectiveException e) {
+            if (!e.isHang()) { // Another executor may have more luck, and to try takes little time.
+                throw e;
+            }
             return new End(ExitCode.FAILED, new ArrayList<>(List.of(String.valueOf(e.getMessage()))));
         } finally {
             DriverLink.awaitHeard();

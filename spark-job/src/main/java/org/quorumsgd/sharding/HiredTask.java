@@ -3,6 +3,7 @@ package org.quorumsgd.sharding;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.spark.SparkContext;
 import org.apache.spark.scheduler.TaskSchedulerImpl;
 import org.quorumsgd.engine.AgentJob;
@@ -11,7 +12,7 @@ import org.quorumsgd.engine.LostExecutors;
 
 /** The driver's hold on one {@link StandingTask}: it submits jobs until the task runs on the right executor, and ends it. */
 final class HiredTask {
-    private static final double LONGEST_PAUSE_NANOS = 2e9;
+    private static final double LONGEST_PAUSE_NANOS = 1e9;
 
     final Mailbox mailbox;
     final StandingTask task;
@@ -19,26 +20,26 @@ final class HiredTask {
 
     private final SparkContext context;
     private final Function<StandingTask, AgentJob<Integer>> submission;
-    private final boolean isPinned;
+    private final Predicate<String> isAwaited;
     private AgentJob<Integer> job;
 
-    /** @param isPinned whether it waits for its executor as long as that takes tasks */
+    /** @param isAwaited whether it waits for an executor, as long as that takes tasks */
     HiredTask(
             SparkContext context,
             Mailbox mailbox,
             StandingTask task,
-            boolean isPinned,
+            Predicate<String> isAwaited,
             Function<StandingTask, AgentJob<Integer>> submission) {
         this.context = context;
         this.mailbox = mailbox;
         this.task = task;
-        this.isPinned = isPinned;
+        this.isAwaited = isAwaited;
         this.submission = submission;
         this.job = submit();
     }
 
     private AgentJob<Integer> submit() {
-        boolean waits = isPinned
+        boolean waits = isAwaited.test(task.home())
                 && !LostExecutors.isLost(context, task.home())
                 && !Decommissioning.isUnderWay(context, task.home());
         return submission.apply(waits ? task : new StandingTask(task.endpoint(), task.mailbox(), ""));
@@ -55,6 +56,7 @@ final class HiredTask {
     void keepGoing(BooleanSupplier hasAnswered) {
         // Waiting also releases a task whose executor is gone. The answer may arrive meanwhile.
         if (!hasAnswered.getAsBoolean() && job.await(0) && !hasAnswered.getAsBoolean()) {
+            MissedExecutors.add(mailbox);
             long now = System.nanoTime();
             if (now - job.submitted() >= Math.min(LONGEST_PAUSE_NANOS, (now - since) / 4.0)) {
                 job = submit();

@@ -65,6 +65,7 @@ final class Mailboxes implements AutoCloseable {
     void remove(StandingTask task) {
         Mailbox mailbox = open.remove(task.mailbox());
         if (mailbox != null) {
+            MissedExecutors.remove(mailbox);
             mailbox.close();
         }
     }
@@ -73,9 +74,11 @@ final class Mailboxes implements AutoCloseable {
         List<TaskSetManager> waiting = waiting(context.taskScheduler());
         coresAreWanted = waiting.stream().anyMatch(waited::contains);
         waited = waiting;
-        if (coresAreWanted) {
-            open.values().removeIf(mailbox -> !isLeaving(mailbox) && mailbox.closeIfIdle());
-        }
+        open.values().removeIf(mailbox -> isWanted(mailbox) && !isLeaving(mailbox) && mailbox.closeIfIdle());
+    }
+
+    private boolean isWanted(Mailbox mailbox) {
+        return coresAreWanted || MissedExecutors.isWanted(mailbox.executor);
     }
 
     /** A decommissioned executor takes no other task, and exits after its last. */
@@ -100,7 +103,8 @@ final class Mailboxes implements AutoCloseable {
             return;
         }
         mailbox.attempts.add((Long) message[3]);
-        boolean yields = (coresAreWanted || stay == Stay.FOR_ONE_ORDER) && !isLeaving(mailbox);
+        MissedExecutors.remove(mailbox);
+        boolean yields = (isWanted(mailbox) || stay == Stay.FOR_ONE_ORDER) && !isLeaving(mailbox);
         synchronized (mailbox) { // or the next order may come between the two, time after time
             mailbox.asked(task, (Integer) message[1], (byte[]) message[2]);
             if (yields) {

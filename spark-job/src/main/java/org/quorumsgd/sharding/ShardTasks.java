@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.spark.SparkConf;
@@ -28,6 +27,8 @@ final class ShardTasks {
     /** What has come of an input, and where it has left its slices. */
     record Done<R>(SliceBlocks.Holder holder, R answer) implements Serializable {}
 
+    private static final long MILLIS_TO_END = 15_000;
+
     private final JavaSparkContext context;
     private final int agents;
     private final AgentHeap heap;
@@ -39,7 +40,7 @@ final class ShardTasks {
     private final Residents residents;
 
     /** The executors on which the agents have left their slices. */
-    private Set<String> holders = Set.of();
+    private volatile Set<String> holders = Set.of();
 
     ShardTasks(
             JavaSparkContext context,
@@ -53,9 +54,16 @@ final class ShardTasks {
         this.agents = agents;
         this.heap = heap;
         this.placement = Placement.ofStandingTasks(context, agents, residents.homes());
+        // Only an executor that has agents is waited for; any other may be busy for hours.
         boolean arePinned = !mayRepeatElsewhere(context.sc().conf())
                 && (heap.usesFiles() || context.sc().executorAllocationManager().isEmpty());
-        this.newTasks = () -> new StandingTasks(context, labels, placement, agents, arePinned);
+        this.newTasks = () -> new StandingTasks(
+                context,
+                labels,
+                placement,
+                agents,
+                executor -> arePinned
+                        && (holders.contains(executor) || residents.homes().contains(executor)));
         this.tasks = newTasks.get();
         this.watch = new DeadlineWatch(context, labels.runId(), deadline, agents);
         this.marks = newGroup();
@@ -177,41 +185,54 @@ final class ShardTasks {
      */
     void close(Collection<Integer> groups, Broadcast<?> problem, Order.Work<Integer, Integer> clearUp) {
         tasks.close();
+        boolean interrupted = Thread.interrupted(); // or Spark would not even pass the messages on
         try {
-            uninterrupted(waits -> {
-                problem.destroy();
-                groups.forEach(
-                        group -> SliceId.free(context.env().blockManager().master(), group, waits));
-                context.sc().unpersistRDD(marks, waits);
-            });
-        } finally {
-            residents.keep(placement.homes(), () -> uninterrupted(waits -> end(clearUp, waits)));
-        }
-    }
-
-    private void end(Order.Work<Integer, Integer> clearUp, boolean waits) {
-        try (StandingTasks last = newTasks.get()) {
-            if (waits) {
-                List<Integer> all = IntStream.range(0, agents).boxed().toList();
-                watch.await("end", last.submit(teams(), all, clearUp, Set.of(), false));
-            } else {
-                last.job("end", clearUp::apply);
-            }
-        }
-    }
-
-    /** An interrupted thread could not even send Spark's messages. */
-    private static void uninterrupted(Consumer<Boolean> clearing) {
-        boolean interrupted = Thread.interrupted();
-        try {
-            clearing.accept(!interrupted);
+            problem.destroy();
+            groups.forEach(group -> SliceId.free(context.env().blockManager().master(), group, !interrupted));
+            context.sc().unpersistRDD(marks, !interrupted);
         } catch (Exception e) { // Spark's exceptions are checked but not declared
-            LoggerFactory.getLogger(ShardTasks.class)
-                    .warn("Data, models or slices of a run stay on the executors: {}", e.getMessage());
+            warnOfLeftovers(e);
         } finally {
+            residents.keep(placement.homes(), () -> end(clearUp));
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
+        }
+    }
+
+    /** Another job may have an executor's cores, so the run waits only for a while. */
+    private void end(Order.Work<Integer, Integer> clearUp) {
+        Thread ending = new Thread(
+                () -> {
+                    context.clearJobTags(); // A fit that is stopped cancels the jobs with its tag.
+                    try (StandingTasks last = newTasks.get()) {
+                        if (context.isLocal() || placement.slots() > 0) {
+                            last.submit(
+                                            teams(),
+                                            IntStream.range(0, agents).boxed().toList(),
+                                            clearUp,
+                                            Set.of(),
+                                            false)
+                                    .await(Double.POSITIVE_INFINITY);
+                        }
+                    } catch (Exception e) { // Spark's exceptions are checked but not declared
+                        warnOfLeftovers(e);
+                    }
+                },
+                "quorum-end");
+        ending.setDaemon(true);
+        ending.start();
+        try {
+            ending.join(MILLIS_TO_END);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void warnOfLeftovers(Exception cause) {
+        if (!context.sc().isStopped()) {
+            LoggerFactory.getLogger(ShardTasks.class)
+                    .warn("Data, models or slices of a run stay on the executors: {}", cause.getMessage());
         }
     }
 

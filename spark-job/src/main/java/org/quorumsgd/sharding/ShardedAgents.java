@@ -212,12 +212,11 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
     /** @param isHeld whether a failure of the worker takes the agent's only state with it */
     private <R> R withHeld(AgentState stored, boolean isHeld, Function<HeldAgent, Optional<R>> work) {
         try {
-            return work.apply(new HeldAgent(runId, problem.value(), stored.agent(), stored.step()))
-                    .orElseThrow(() -> new Supervisor(runId, stored.agent())
-                            .takeLoss()
-                            .map(ShardsLostException::new)
-                            .orElseGet(() -> new ShardsLostException("The state of agent " + stored.agent()
-                                    + " is lost with a task that has failed or had to move")));
+            Optional<R> result = work.apply(new HeldAgent(runId, problem.value(), stored.agent(), stored.step()));
+            Optional<LostObjectiveException> replaced = new Supervisor(runId, stored.agent()).takeLoss();
+            return result.orElseThrow(() -> replaced.map(ShardsLostException::new)
+                    .orElseGet(() -> new ShardsLostException("The state of agent " + stored.agent()
+                            + " is lost with a task that has failed or had to move")));
         } catch (LostObjectiveException e) {
             throw isHeld ? new ShardsLostException(e) : e;
         }

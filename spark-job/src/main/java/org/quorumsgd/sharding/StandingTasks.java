@@ -15,11 +15,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.api.java.function.Function;
 import org.quorumsgd.engine.AgentJob;
 import org.quorumsgd.engine.AgentWork;
 import org.quorumsgd.engine.Cancellation;
@@ -48,10 +48,9 @@ final class StandingTasks implements AutoCloseable {
 
     private final JavaSparkContext context;
     private final JobLabels labels;
-    private final List<Integer> agents;
     private final JavaRDD<Integer> partitions;
     private final Mailboxes mailboxes;
-    private final boolean arePinned;
+    private final Predicate<String> isAwaited;
     private final Map<Placement.Team, HiredTask> hired = new HashMap<>();
 
     /** Those that have been told to end. */
@@ -59,13 +58,14 @@ final class StandingTasks implements AutoCloseable {
 
     private double secondsToEnd = SECONDS_TO_END;
 
-    /** @param arePinned whether a task waits for the executor of its team, whatever {@code spark.locality.wait} is */
-    StandingTasks(JavaSparkContext context, JobLabels labels, Placement placement, int agents, boolean arePinned) {
-        this.arePinned = arePinned;
+    /** @param isAwaited whether a task waits for that executor if it is its team's, whatever {@code spark.locality.wait} is */
+    StandingTasks(
+            JavaSparkContext context, JobLabels labels, Placement placement, int agents, Predicate<String> isAwaited) {
+        this.isAwaited = isAwaited;
         this.context = context;
         this.labels = labels;
-        this.agents = IntStream.range(0, agents).boxed().toList();
-        this.partitions = PlacedAgents.of(context.parallelize(this.agents, agents), placement);
+        this.partitions = PlacedAgents.of(
+                context.parallelize(IntStream.range(0, agents).boxed().toList(), agents), placement);
         this.mailboxes = new Mailboxes(context.sc());
     }
 
@@ -119,16 +119,11 @@ final class StandingTasks implements AutoCloseable {
         return teams.stream().anyMatch(team -> ofExecutor.getOrDefault(team.executor(), 0L) > team.slots());
     }
 
-    /** An ordinary job, of a task for each agent. */
-    <R> AgentJob<R> job(String what, Function<Integer, R> task) {
-        labels.describe(context, what);
-        return AgentJob.submit(context, partitions, agents, task);
-    }
-
     private HiredTask hire(Placement.Team team) {
+        MissedExecutors.letOthersFirst(team.executor());
         Mailbox mailbox = new Mailbox(team.executor());
         String members = team.agents().stream().map(String::valueOf).collect(Collectors.joining(", "));
-        return new HiredTask(context.sc(), mailbox, mailboxes.add(mailbox), arePinned, task -> {
+        return new HiredTask(context.sc(), mailbox, mailboxes.add(mailbox), isAwaited, task -> {
             labels.describe(context, "agents " + members);
             context.setInterruptOnCancel(!Cancellation.isOutlasted(context));
             return AgentJob.submit(context, partitions, team.agents().subList(0, 1), task);

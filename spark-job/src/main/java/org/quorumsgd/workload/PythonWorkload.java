@@ -120,7 +120,7 @@ record PythonWorkload(
                     ? 1 / length.epochs(1)
                     : length.steps(1);
             Scheduler scheduler = configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON
-                    ? Scheduler.of(context, interpreter, trial, steps, epochSteps)
+                    ? Scheduler.of(context, interpreter, configuration, trial, steps, epochSteps)
                     : Scheduler.none(steps, epochSteps);
             return new PythonWorkload(
                     configuration,

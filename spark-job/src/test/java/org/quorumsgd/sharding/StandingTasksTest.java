@@ -46,7 +46,8 @@ final class StandingTasksTest {
     @BeforeEach
     void begin() {
         placement = Placement.of(context, INPUTS.size());
-        tasks = new StandingTasks(context, new JobLabels("standing", "standing", 1), placement, INPUTS.size(), true);
+        tasks = new StandingTasks(
+                context, new JobLabels("standing", "standing", 1), placement, INPUTS.size(), executor -> true);
     }
 
     @AfterEach

@@ -41,7 +41,7 @@ def undisturbed(rows, tmp_path_factory):
 )
 def test_a_lost_worker_is_replaced_and_the_other_one_stays(rows, undisturbed, tmp_path, step, action, cause):
     """Step 24 is a delayed one, which no task waits for."""
-    with pytest.warns(QuorumWarning, match="restarts from its checkpoint after round 3"):
+    with pytest.warns(QuorumWarning, match="Restart 1 returns to the checkpoint after round 3"):
         fitted = estimator(tmp_path, once(tmp_path, step, action), checkpoint_every_rounds=3, **FLOOR).fit(rows)
 
     (restart,) = restarts(fitted)

@@ -11,11 +11,12 @@ import java.util.Locale;
  */
 public record Restart(int afterRound, String cause, int lostRounds, double lostSeconds) {
     /** Returns it as a warning. */
-    public String sentence() {
+    public String sentence(long number) {
         return String.format(
                 Locale.ROOT,
-                "The run restarts from %s, which costs %d %s and %.0f s of work. %s",
-                afterRound == 0 ? "its beginning" : "its checkpoint after round " + afterRound,
+                "Restart %d returns to %s, which costs %d %s and %.0f s of work. %s",
+                number,
+                afterRound == 0 ? "the beginning" : "the checkpoint after round " + afterRound,
                 lostRounds,
                 lostRounds == 1 ? "round" : "rounds",
                 lostSeconds,

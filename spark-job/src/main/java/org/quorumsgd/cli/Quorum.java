@@ -11,7 +11,6 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import org.apache.hadoop.util.ShutdownHookManager;
 import org.apache.spark.SparkUserAppException;
-import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Secrets;
@@ -159,9 +158,7 @@ public final class Quorum {
         if (exception instanceof UnwrittenException unwritten) {
             return List.of(Secrets.masked(String.valueOf(unwritten.getMessage())));
         }
-        Optional<? extends Throwable> python = exception instanceof LostObjectiveException
-                ? Optional.of(exception)
-                : PythonException.behind(exception);
+        Optional<Throwable> python = PythonException.behind(exception);
         if (python.isPresent()) {
             return Secrets.masked(String.valueOf(python.get().getMessage()))
                     .lines()

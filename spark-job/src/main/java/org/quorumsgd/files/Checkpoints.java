@@ -5,7 +5,6 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -58,7 +58,7 @@ public final class Checkpoints {
     private String inUse = "";
 
     private Attempts.Write guard = () -> {};
-    private volatile long lastProgress = System.nanoTime();
+    private final AtomicLong progress = new AtomicLong();
 
     Checkpoints(FileSystem fileSystem, Path directory, String experimentSha256, int kept) {
         this.fileSystem = fileSystem;
@@ -96,11 +96,12 @@ public final class Checkpoints {
 
     /** Notes that a checkpoint's files are growing, on any thread. */
     public void progressed() {
-        lastProgress = System.nanoTime();
+        progress.incrementAndGet();
     }
 
-    public Duration sinceProgress() {
-        return Duration.ofNanos(System.nanoTime() - lastProgress);
+    /** Returns how often that has been noted. */
+    public long progress() {
+        return progress.get();
     }
 
     /** An empty directory for a new checkpoint; nobody takes it for one before {@link #commit}. */

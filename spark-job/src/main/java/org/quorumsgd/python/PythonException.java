@@ -18,11 +18,10 @@ public final class PythonException extends LostObjectiveException {
         return String.valueOf(super.getMessage());
     }
 
-    /** Returns the Python exception among the causes of another one, if there is one. */
-    public static Optional<PythonException> behind(Throwable thrown) {
+    /** Returns the Python exception, or other loss of a worker, among the causes of another one, if there is one. */
+    public static Optional<Throwable> behind(Throwable thrown) {
         return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-                .filter(PythonException.class::isInstance)
-                .map(PythonException.class::cast)
+                .filter(LostObjectiveException.class::isInstance)
                 .findFirst();
     }
 }

@@ -34,6 +34,8 @@ final class BackgroundCheckpoint {
     private final Exchange exchange;
     private final int rounds;
     private final FutureTask<Long> writing;
+    private long seenProgress;
+    private long lastProgress;
 
     /** Takes the copies, and starts the writers. */
     BackgroundCheckpoint(
@@ -56,7 +58,7 @@ final class BackgroundCheckpoint {
             replies.close();
             throw e;
         }
-        checkpoints.progressed();
+        this.lastProgress = System.nanoTime();
         List<Vector> needed = new ArrayList<>(selection.parameters());
         needed.addAll(state.vectors());
         exchange.retainForCheckpoint(needed);
@@ -100,7 +102,12 @@ final class BackgroundCheckpoint {
     }
 
     private long remainingNanos() {
-        return (long) (patienceSeconds * 1e9) - checkpoints.sinceProgress().toNanos();
+        long progress = checkpoints.progress();
+        if (progress != seenProgress) {
+            seenProgress = progress;
+            lastProgress = System.nanoTime();
+        }
+        return (long) (patienceSeconds * 1e9) - (System.nanoTime() - lastProgress);
     }
 
     /**

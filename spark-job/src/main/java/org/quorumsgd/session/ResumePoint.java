@@ -15,7 +15,6 @@ import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.plan.RecordedRun;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.QuorumHash;
-import org.quorumsgd.run.Restart;
 import org.quorumsgd.run.Resumption;
 
 /**
@@ -69,11 +68,15 @@ record ResumePoint(
         return QuorumHash.sha256(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Returns the restart that leads here, unless this is the run's beginning or a {@code --resume}. */
-    Optional<Restart> restart() {
-        return resumptions.isEmpty()
-                ? Optional.empty()
-                : Optional.ofNullable(resumptions.get(resumptions.size() - 1).restart());
+    /** Returns the warning of the restart that leads here, unless this is the run's beginning or a {@code --resume}. */
+    Optional<String> restartWarning() {
+        long number =
+                resumptions.stream().filter(each -> each.restart() != null).count();
+        return Optional.ofNullable(
+                        number == 0
+                                ? null
+                                : resumptions.get(resumptions.size() - 1).restart())
+                .map(restart -> restart.sentence(number));
     }
 
     /** Returns when the run began or last resumed. */

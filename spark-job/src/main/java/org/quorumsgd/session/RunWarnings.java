@@ -61,20 +61,15 @@ final class RunWarnings {
         }
     }
 
-    /** Shows and keeps a warning. */
+    /** Shows and keeps a warning, on any thread. It is written at once, since the run may restart or fail. */
     synchronized void add(String warning) {
         if (register(warning)) {
             console.warn(id, line(warning));
-        }
-    }
-
-    /** Does the same on any thread, and writes the file too, since the run may not reach its end. */
-    synchronized void addAtOnce(String warning) {
-        add(warning);
-        try {
-            write();
-        } catch (IOException e) {
-            LoggerFactory.getLogger(RunWarnings.class).debug("The warnings are written again at the end", e);
+            try {
+                write();
+            } catch (IOException e) {
+                LoggerFactory.getLogger(RunWarnings.class).debug("The warnings are written again at the end", e);
+            }
         }
     }
 

@@ -34,7 +34,6 @@ import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.HeldOutProfile;
-import org.quorumsgd.run.Restart;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.SplitRule;
@@ -108,7 +107,7 @@ final class TrainingSession {
             console.println("Resuming after round " + from.rounds());
         }
         plan.replay().ifPresent(replay -> console.println("Replaying the order of " + replay.run()));
-        try (WorkerNotes workers = new WorkerNotes(labels().runId(), warnings::addAtOnce)) {
+        try (WorkerNotes workers = new WorkerNotes(labels().runId(), warnings::add)) {
             if (!warnings.isNested()) {
                 warnings.resume();
                 keepFirstWarnings();
@@ -116,7 +115,7 @@ final class TrainingSession {
                 loaded.task().ifPresent(this::tellPositiveClass);
             }
             warnings.addOfData(experiment.workload().warnings(), loaded.warnings());
-            from.restart().map(Restart::sentence).ifPresent(warnings::add);
+            from.restartWarning().ifPresent(warnings::add);
             warnings.write();
             return train(interruption);
         } catch (ShardsLostException lost) {
@@ -333,7 +332,7 @@ final class TrainingSession {
                 restarts.completed(loop.rounds());
                 if (round.record().asynchrony() == null
                         && configuration.value(Keys.BATCH_SIZES).isEmpty()) {
-                    restarts.slow.after(round.record().reports()).forEach(warnings::addAtOnce);
+                    restarts.slow.after(round.record().reports()).forEach(warnings::add);
                 }
                 record.completed(round.record());
                 tables.completed(round.record(), exchange.commits());

@@ -240,7 +240,7 @@ final class ShardedEnsembleTest {
                     (ShardedVector) sharded.position(loop.reports().get(1));
             GatheredSlice into = new GatheredSlice(Slices.LENGTH);
             BlockStatus fetched = blocks().getStatus(
-                            position.cheapest(1, into, base -> into).block())
+                            position.cheapest(1, into, base -> into).block().block())
                     .get();
             assertThat(fetched.memSize() + fetched.diskSize()).isBetween(1L, Slices.LENGTH * Float.BYTES * 7L / 100);
             Vector afterTheRound = sharded.store()

@@ -13,6 +13,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pyspark
 import pytest
 import troubled
 from pyspark.ml.evaluation import RegressionEvaluator
@@ -129,6 +130,14 @@ def failed(spark, directory):
     assert not list(directory.glob("hadoop/**/round-*"))
 
 
+def on_slow_storage(spark, directory):
+    """The first checkpoint takes 15 s, and the limit without progress is 10 s."""
+    keys = {"output_dir": f"slow://{directory}", "resume": "night", "checkpoint_every_rounds": 3}
+    hook = once(directory, 37, troubled.die)
+    fitted = estimator(directory, hook, deadline_floor_seconds=1, **keys).fit(table(spark))
+    assert [each["after_round"] for each in restarts(fitted)] == [3]
+
+
 LEAVING = {"spark.decommission.enabled": True}
 MIGRATING = LEAVING | {f"spark.storage.decommission{kind}.enabled": True for kind in ("", ".rddBlocks")}
 
@@ -150,11 +159,27 @@ MIGRATING = LEAVING | {f"spark.storage.decommission{kind}.enabled": True for kin
     ],
 )
 def test_a_fit_on_executors(scenario, settings, tmp_path):
-    command = [sys.executable, __file__, scenario.__name__, tmp_path, json.dumps(settings)]
+    play(scenario, settings, tmp_path)
 
+
+@pytest.mark.long
+def test_a_checkpoint_is_given_up_only_without_progress(tmp_path):
+    jars, source = Path(pyspark.__file__).parent / "jars" / "*", Path(__file__).with_name("SlowFileSystem.java")
+    subprocess.run(["javac", "-proc:none", "-cp", jars, "-d", tmp_path, source], check=True)
+    settings = {f"spark.{jvm}.extraClassPath": str(tmp_path) for jvm in ("driver", "executor")}
+
+    log = play(on_slow_storage, settings | {"spark.hadoop.fs.slow.impl": "SlowFileSystem"}, tmp_path)
+
+    assert "No checkpoint after round 6" in log
+    assert "Its writers make no progress" in log
+
+
+def play(scenario, settings, directory):
+    """Returns the log."""
+    command = [sys.executable, __file__, scenario.__name__, directory, json.dumps(settings)]
     ended = subprocess.run(command, check=False, capture_output=True, text=True, timeout=600)
-
     assert ended.returncode == 0, ended.stderr[-8000:]
+    return ended.stderr
 
 
 if __name__ == "__main__":

@@ -131,6 +131,13 @@ def test_a_corrupt_row_is_named_and_the_fit_continues_as_its_error_says(rows, un
     assert sha256(fitted) == undisturbed
 
 
+@pytest.mark.long
+@pytest.mark.filterwarnings("error:This fit is long")
+def test_a_long_fit_without_a_directory_warns(spark, tmp_path):
+    with pytest.raises(QuorumWarning, match="has no output_dir"):
+        estimator(tmp_path, lambda batch: time.sleep(0.2 * batch.training)).fit(troubled.table(spark, 4000))
+
+
 def press_ctrl_c():
     os.kill(os.getpid(), signal.SIGINT)
 

@@ -34,14 +34,19 @@ public final class CheckpointTimer {
     }
 
     public boolean isDue() {
-        return isDue(Double.POSITIVE_INFINITY);
+        return isDue(Double.POSITIVE_INFINITY, 0);
     }
 
-    /** With faults, the interval is at most the one with which writes and lost work cost least together (Young 1974). */
-    public boolean isDue(double secondsBetweenFaults) {
+    /**
+     * With faults, the interval is at most the one with which writes and lost work cost least together (Young 1974).
+     *
+     * @param roundSeconds until the next chance; the round whose end is nearest to that optimum writes
+     */
+    public boolean isDue(double secondsBetweenFaults, double roundSeconds) {
         double interval = Math.max(everyNanos, (double) WORK_PER_WRITE * usualWriteNanos);
         if (Double.isFinite(secondsBetweenFaults)) {
-            interval = Math.min(interval, Math.sqrt(2e9 * secondsBetweenFaults * usualWriteNanos));
+            interval =
+                    Math.min(interval, Math.sqrt(2e9 * secondsBetweenFaults * usualWriteNanos) - 0.5e9 * roundSeconds);
         }
         return everyNanos > 0 && nanoTime.getAsLong() - since >= interval;
     }
@@ -62,7 +67,12 @@ public final class CheckpointTimer {
 
     /** Begins a new interval after a checkpoint in the background. Each of those counts, because it fails instead of waiting for a lost executor. */
     public void wrote(long nanos) {
-        restart();
+        wrote(nanoTime.getAsLong() - nanos, nanos);
+    }
+
+    /** Does the same for one whose end is noticed only after a round. */
+    public void wrote(long begin, long nanos) {
+        since = begin + nanos;
         usualWriteNanos = nanos;
         lastWriteNanos = nanos;
     }

@@ -84,14 +84,16 @@ final class CheckpointWriter implements AutoCloseable {
      *
      * @throws ShardsLostException if that executor holds slices: to restart now costs no work
      */
-    void saveIfDue(RoundRecord round, RunTables tables, Selection selection) {
+    void saveIfDue(MeasuredRound measured, RunTables tables, Selection selection) {
+        RoundRecord round = measured.record();
         List<String> announced = departures.after(
                 round.reports().stream().map(report -> report.place().executor()));
         leaving.addAll(announced);
         if (pending != null && pending.isDone()) {
             awaitPending();
         }
-        boolean isDue = followsFaults ? timer.isDue(restarts.secondsBetweenFaults()) : timer.isDue();
+        boolean isDue =
+                followsFaults ? timer.isDue(restarts.secondsBetweenFaults(), measured.roundSeconds()) : timer.isDue();
         if (loop.rounds() % everyRounds == 0 || (pending == null && isDue) || !announced.isEmpty()) {
             clock.during(RunClock.Part.CHECKPOINTS, () -> {
                 if (writesInBackground && leaving.isEmpty()) {
@@ -148,7 +150,7 @@ final class CheckpointWriter implements AutoCloseable {
         pending = null;
         if (written != null) {
             try {
-                timer.wrote(written.await());
+                timer.wrote(written.begin, written.await());
                 lastSaved = written.rounds();
                 restarts.saved(lastSaved, written.begin);
             } catch (IOException e) {

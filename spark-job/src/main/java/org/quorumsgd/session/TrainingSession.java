@@ -348,7 +348,7 @@ final class TrainingSession {
                 interruption.setUnsaved(true);
                 // None after the last round: a run that went on from there would have measured none.
                 if (!training.hasEnded()) {
-                    checkpoint.saveIfDue(round.record(), tables, training.selection());
+                    checkpoint.saveIfDue(round, tables, training.selection());
                     interruption.setUnsaved(!checkpoint.isCurrent());
                     if (checkpoint.isCurrent() && !interruption.requested()) {
                         restartIfSlotsAreMissing(exchange);

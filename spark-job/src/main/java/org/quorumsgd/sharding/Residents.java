@@ -1,13 +1,21 @@
 package org.quorumsgd.sharding;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
 
 /** What a sharded run keeps across its restarts: where its agents live, and their workers and rows there. Closing it frees those. */
 public final class Residents implements AutoCloseable {
+    private static final double LONGEST_WAIT_SECONDS = 120;
+    private static final Duration POLL = Duration.ofMillis(50);
+
     private final boolean mayRestart;
     private List<String> homes = List.of();
     private Runnable release = () -> {};
     private int hangs;
+    private int slots;
+    private double roundSeconds;
 
     /** @param mayRestart if not, the ensemble frees everything itself */
     public Residents(boolean mayRestart) {
@@ -25,6 +33,22 @@ public final class Residents implements AutoCloseable {
 
     public void countHang() {
         hangs++;
+    }
+
+    /** Notes a round, and the slots that it has used. */
+    void completed(int slotsOfRound, double seconds) {
+        slots = slotsOfRound;
+        roundSeconds = seconds;
+    }
+
+    /** Waits for the replacements of lost executors for the time of one round, which is what each round would lose without them. */
+    void awaitSlots(IntSupplier present) {
+        long begin = System.nanoTime();
+        while (present.getAsInt() < slots
+                && (System.nanoTime() - begin) * 1e-9 < Math.min(roundSeconds, LONGEST_WAIT_SECONDS)
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(POLL.toNanos());
+        }
     }
 
     /** Takes over from an ensemble that is closed. */

@@ -54,6 +54,7 @@ final class ShardTasks {
         this.agents = agents;
         this.heap = heap;
         this.placement = Placement.ofStandingTasks(context, agents, residents.homes());
+        residents.awaitSlots(placement::slots);
         // Only an executor that has agents is waited for; any other may be busy for hours.
         boolean arePinned = !mayRepeatElsewhere(context.sc().conf())
                 && (heap.usesFiles() || context.sc().executorAllocationManager().isEmpty());
@@ -105,7 +106,9 @@ final class ShardTasks {
                 new SharedSlots<T, Done<R>>(crowded, (input, turn) -> here.run(() -> work.apply(input, turn))),
                 holders,
                 heap.usesFiles());
+        long begin = System.nanoTime();
         watch.round(round + 1L, call, DeadlineWatch.ALL);
+        residents.completed(teams.size(), (System.nanoTime() - begin) * 1e-9);
         watch.nobodyIsLate();
         return call.answers();
     }

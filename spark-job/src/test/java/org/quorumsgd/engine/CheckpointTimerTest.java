@@ -40,12 +40,20 @@ final class CheckpointTimerTest {
     void faultsShortenItToTheOptimum() {
         timer.wrote(2_000_000_000L);
         seconds += 19;
-        assertThat(timer.isDue(100)).isFalse();
+        assertThat(timer.isDue(100, 0)).isFalse();
+        assertThat(timer.isDue(100, 3)).isTrue();
         seconds++;
-        assertThat(timer.isDue(100)).isTrue();
-        assertThat(timer.isDue(10_000)).isFalse();
+        assertThat(timer.isDue(100, 0)).isTrue();
+        assertThat(timer.isDue(10_000, 0)).isFalse();
         seconds += 10;
-        assertThat(timer.isDue(10_000)).isTrue();
+        assertThat(timer.isDue(10_000, 0)).isTrue();
+    }
+
+    @Test
+    void theIntervalBeginsWhenABackgroundWriteHasEnded() {
+        seconds += 20;
+        timer.wrote(0, 2_000_000_000L);
+        assertThat(interval()).isEqualTo(12);
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class SlowFileSystem extends RawLocalFileSystem {
             throws IOException {
         OutputStream plain = super.createOutputStreamWithMode(file, append, permission);
         String name = file.toString();
-        long nanosPerByte = !name.contains("agent-") ? 0 : name.contains("begun-3/") ? 1250 : 1_000_000_000;
+        long nanosPerByte = !name.matches(".*begun-.*agent-.*") ? 0 : name.contains("begun-3/") ? 1250 : 1_000_000_000;
         return new FilterOutputStream(plain) {
             @Override
             public void write(byte[] bytes, int begin, int length) throws IOException {

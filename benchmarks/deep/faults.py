@@ -54,7 +54,7 @@ def minibatch(number: int) -> dict[str, Tensor]:
 def session() -> SparkSession:
     import quorumsgd  # noqa: F401 (adds the jar to the session)
 
-    cloudpickle.register_pickle_by_value(sys.modules[__name__])  # type: ignore[no-untyped-call]
+    cloudpickle.register_pickle_by_value(sys.modules[__name__])
     quiet: dict[str, Any] = {"spark.ui.enabled": False, "spark.ui.showConsoleProgress": False}
     spark = SparkSession.builder.master(f"local-cluster[{WORKERS},1,1024]").config(map=quiet).getOrCreate()
     while len(hosts()) < WORKERS:
@@ -164,7 +164,7 @@ def train_with_torchft(steps: int, replica: int, lighthouse: str) -> None:
         module.load_state_dict(state["model"])
         stepper.load_state_dict(state["optimizer"])
 
-    store = distributed.TCPStore("localhost", 0, is_master=True, wait_for_workers=False)
+    store = distributed.TCPStore("localhost", 0, is_master=True, wait_for_workers=False)  # type: ignore[attr-defined]
     manager = torchft.Manager(
         pg=torchft.ProcessGroupGloo(),
         load_state_dict=load,

@@ -51,13 +51,14 @@ def beside_another_job(spark, directory):
 
 
 def with_a_spare_executor(spark, directory):
-    """One of four executors is taken for good. Short fits share the others with a long one, and a core is always free."""
+    """One of four executors is taken for good. Short fits share the others with a long one; a core is always free."""
     context = spark.sparkContext
     endless = spark.range(0, 1, 1, 1).selectExpr("reflect('java.lang.Thread', 'sleep', 600000L + id)")
     threading.Thread(target=endless.collect, daemon=True).start()
     troubled.wait_for(context.statusTracker().getActiveJobsIds)
+    held_up = estimator(directory, lambda rows: time.sleep(0.1 * is_held_up(directory)))
     with ThreadPoolExecutor() as pool:
-        long = pool.submit(estimator(directory, lambda rows: time.sleep(0.1 * is_held_up(directory))).fit, table(spark, 900))
+        long = pool.submit(held_up.fit, table(spark, 900))
         troubled.wait_for(lambda: any(each.number > 12 for each in steps(directory)))
         short = [estimator(directory / name).fit(table(spark)) for name in "ab"]
         assert not long.done()

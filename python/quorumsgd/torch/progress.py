@@ -33,20 +33,20 @@ _timer = threading.Lock()
 
 def advance(current: "Rows | None" = None) -> None:
     """Notes the beginning of a call, or of the work on some rows."""
-    global _count, _is_idle, rows  # noqa: PLW0603
+    global _count, _is_idle, rows
     _count, _is_idle, rows = _count + 1, False, current
 
 
 def rest() -> None:
     """Notes that this process has nothing to do."""
-    global _is_idle  # noqa: PLW0603
+    global _is_idle
     advance()
     _is_idle = True
 
 
 def watch(look_seconds: float, of_agent: str | None) -> None:
     """Reports on this process from now on, and on the preparing ones that it forks later."""
-    global _look_seconds, _signs, whose  # noqa: PLW0603
+    global _look_seconds, _signs, whose
     _look_seconds, whose = look_seconds, of_agent
     if _signs < 0:
         _signs = os.dup(2)  # The user's code may redirect that.

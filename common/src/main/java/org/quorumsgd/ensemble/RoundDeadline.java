@@ -11,7 +11,9 @@ import java.util.Arrays;
 public final class RoundDeadline {
     static final int ROUNDS_TO_TIME = 5;
     static final int WINDOW = 101;
-    static final double LONG = 10;
+
+    /** The long limit as a multiple of the floor. A worker or checkpoint without progress for that long counts as hung. */
+    public static final double LONG = 10;
 
     private final double factor;
     private final double floorSeconds;

@@ -11,6 +11,7 @@ import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.Supervisor;
+import org.quorumsgd.ensemble.RoundDeadline;
 
 /**
  * Watches a worker while this JVM waits for it. It reports where one without progress is stuck, in time for the round's deadline, and gives it up
@@ -18,7 +19,6 @@ import org.quorumsgd.engine.Supervisor;
  */
 final class HangWatch implements AutoCloseable {
     private static final int LOOKS_PER_FLOOR = 10;
-    private static final int FLOORS_TO_HANG = 10;
     private static final double FLOOR_OF_IMPORTS_SECONDS = 20;
     private static final double SHORTEST_LOOK_SECONDS = 0.05;
     private static final double LONGEST_LOOK_SECONDS = 3600;
@@ -68,7 +68,7 @@ final class HangWatch implements AutoCloseable {
                     Math.max(floorSeconds, progress > 0 ? LOOKS_PER_FLOOR * lookSeconds : FLOOR_OF_IMPORTS_SECONDS);
             String stall = 2 * looks * lookSeconds >= floor ? process.stall() : "";
             int doublings = supervisor.doublings();
-            double limit = floor * (FLOORS_TO_HANG << doublings);
+            double limit = floor * (RoundDeadline.LONG * (1 << doublings));
             if (givesUp && looks * lookSeconds >= limit) {
                 supervisor.doubleUpTo(doublings + 1);
                 hung.accept(new Hang(String.format(

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeoutException;
 import org.apache.spark.SparkContext$;
 import org.quorumsgd.engine.Replies;
 import org.quorumsgd.ensemble.LoopState;
+import org.quorumsgd.ensemble.RoundDeadline;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.selection.Selection;
@@ -22,9 +23,6 @@ import org.quorumsgd.vector.Vector;
 final class BackgroundCheckpoint {
     /** A cancelled run waits so long for its writers, which would otherwise recreate a directory that it deletes. */
     private static final long CANCELLED_SECONDS = 30;
-
-    /** One that makes no progress for so many floors of the deadline is given up. */
-    private static final int FLOORS_TO_HANG = 10;
 
     /** When the run stood where it is saved. */
     final long begin = System.nanoTime();
@@ -42,7 +40,7 @@ final class BackgroundCheckpoint {
             Checkpoints checkpoints, Exchange exchange, RunTables tables, Selection selection, double floorSeconds)
             throws IOException {
         this.checkpoints = checkpoints;
-        this.patienceSeconds = FLOORS_TO_HANG * Math.max(1, floorSeconds);
+        this.patienceSeconds = RoundDeadline.LONG * Math.max(1, floorSeconds);
 
         LoopState state = (LoopState) exchange.loop().state();
         long step = exchange.loop().step();

@@ -249,8 +249,10 @@ def for_ci(suite: Suite, *, everything: bool) -> list[Tests]:
     waiting = in_turn(each for each in timed if each not in always + changed)
     long, other = ([each for each in waiting if each.kind == kind] for kind in ("long", "other"))
     free = max(LEAST_ROTATION, BUDGET - fixed - cost(always + changed))
+    # With time in proportion to their cost, both kinds need about the same number of runs for a full turn.
+    share = free * cost(long) / cost(waiting) if long else 0
     # The first in line may take more than the usual share, or the longest would never have their turn.
-    long_share = cost(long[:1]) if free / 3 < cost(long[:1]) <= free else free / 3
+    long_share = cost(long[:1]) if share < cost(long[:1]) <= free else share
     turn = fitting(long, LONG_TESTS_OF_ALL if everything else long_share)
     turn += fitting(other, max(free - cost(turn), cost(other[:1])))
 

@@ -132,12 +132,15 @@ def test_every_file_has_its_turn(clone):
     assert clone.choose("all")[0] == short
 
 
-def test_every_file_of_this_repository_has_its_turn(monkeypatch):
+@pytest.mark.parametrize("commit", "0123456789")
+def test_every_file_of_this_repository_has_its_turn(monkeypatch, commit):
     monkeypatch.syspath_prepend(ROOT / ".ci")
     choose = importlib.import_module("choose")
     monkeypatch.setattr(choose, "of_changes", lambda suite: [])
     monkeypatch.setattr(choose, "turns", lambda: passed)
     suite, passed = choose.Suite(), []
+    # The hash of HEAD shuffles the first turns, and must not decide whether this test passes.
+    monkeypatch.setattr(choose, "git", lambda *arguments: [commit])
 
     for _ in range(20):
         passed += [each.name for each in choose.for_ci(suite, everything=False)]

@@ -14,25 +14,32 @@ import org.apache.spark.deploy.history.FsHistoryProvider;
 import org.apache.spark.deploy.history.HistoryServer;
 import org.apache.spark.deploy.history.HistoryServer$;
 
-/** A History Server in this JVM, with a store on disk, for the event logs of one output directory. */
+/**
+ * A History Server in this JVM, with a store on disk, for the event logs of one output directory.
+ *
+ * <p>It scans the directory only on request, between commands. A log is renamed twice when its command ends, and a server that has seen an
+ * earlier name can answer with an error until its next scan has ended.
+ */
 final class LocalHistory implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
+    private final FsHistoryProvider provider;
     private final HistoryServer server;
 
     LocalHistory(Path out, Path store) {
         SparkConf conf = new SparkConf(false)
                 .set("spark.history.fs.logDirectory", "file:" + out.resolve(".events"))
-                .set("spark.history.fs.update.interval", "1s")
+                .set("spark.testing", "true") // turns off the periodic scan
                 .set("spark.history.store.path", store.toString());
-        FsHistoryProvider provider = new FsHistoryProvider(conf);
+        provider = new FsHistoryProvider(conf);
         server = new HistoryServer(conf, provider, HistoryServer$.MODULE$.createSecurityManager(conf), 0);
         server.bind();
         provider.start();
     }
 
-    /** Returns data of the Quorum tab, such as {@code runs.json}, once the server has found the end of the application's log. */
+    /** Returns data of the Quorum tab, such as {@code runs.json}, for an application that has ended. */
     JsonNode data(String application, String file) throws IOException, InterruptedException {
+        provider.checkForLogs();
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (!text("/api/v1/applications?status=completed").contains(application)) {
             assertThat(System.nanoTime()).as("%s is listed", application).isLessThan(deadline);

@@ -137,6 +137,7 @@ def on_slow_storage(spark, directory):
     hook = once(directory, 37, troubled.die)
     fitted = estimator(directory, hook, deadline_floor_seconds=1, **keys).fit(table(spark))
     assert [each["after_round"] for each in restarts(fitted)] == [3]
+    assert sha256(fitted) == undisturbed(spark, directory)
 
 
 LEAVING = {"spark.decommission.enabled": True}

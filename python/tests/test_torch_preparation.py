@@ -174,7 +174,6 @@ def test_a_killed_preparing_process_changes_no_result_and_mlflow_has_the_curves(
 
 
 @pytest.mark.long
-@pytest.mark.long
 def test_slow_preparation_and_an_unknown_metric_are_named(rows):
     def slow(batch):
         time.sleep(0.15 * (batch.step > 2))

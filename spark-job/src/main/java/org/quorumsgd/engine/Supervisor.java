@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.LostObjectiveException;
@@ -25,7 +26,12 @@ public record Supervisor(String runId, int agent) {
     /** The last hang that has ended a task here. Spark's further attempts would each wait for it again. */
     private static volatile @Nullable GivenUp givenUp;
 
-    private record GivenUp(int stage, LostObjectiveException hang) {}
+    private record GivenUp(String stage, LostObjectiveException hang) {}
+
+    /** In local mode a later application has the same JVM, and numbers its stages from 0 again. */
+    private static String stageOf(TaskContext task) {
+        return SparkEnv.get().conf().getAppId() + "/" + task.stageId();
+    }
 
     /** Returns the supervisor of the workers that this thread starts now. */
     public static Supervisor current() {
@@ -50,7 +56,7 @@ public record Supervisor(String runId, int agent) {
     public <R> R retrying(Supplier<R> work) {
         TaskContext task = TaskContext.get();
         GivenUp before = givenUp;
-        if (task != null && task.attemptNumber() > 0 && before != null && before.stage == task.stageId()) {
+        if (task != null && task.attemptNumber() > 0 && before != null && before.stage.equals(stageOf(task))) {
             throw before.hang;
         }
         List<LostObjectiveException> losses = new ArrayList<>();
@@ -60,7 +66,7 @@ public record Supervisor(String runId, int agent) {
             } catch (LostObjectiveException e) {
                 losses.add(e);
                 if (task != null && e.isHang() && losses.size() == LostObjectiveException.ATTEMPTS) {
-                    givenUp = new GivenUp(task.stageId(), e);
+                    givenUp = new GivenUp(stageOf(task), e);
                 }
                 throw e;
             }

@@ -124,6 +124,31 @@ def test_a_fit_has_the_defaults_of_trainer_and_says_if_its_steps_are_too_few(spa
     assert trained.metrics["validation_one"] == 1
 
 
+def test_a_fit_on_conversations_reports_its_cuts_and_answers_wherever_it_is_used(spark, tmp_path, monkeypatch):
+    from test_torch_language import MANY, MANY_ANSWERS, NEW, WANTED, llama, tokenizer, turns
+
+    monkeypatch.setenv("MLFLOW_TRACKING_URI", f"sqlite:///{tmp_path}/mlflow.db")
+    monkeypatch.chdir(tmp_path)
+    schema = "messages array<struct<role: string, content: string>>"
+    chats = [turns(user=one, assistant=other) for one, other in zip(MANY, MANY_ANSWERS, strict=True)]
+    rows = spark.createDataFrame(zip(chats + [turns(user="w1", assistant="w2 " * 90)] * 12), schema)
+    parts = from_transformers(llama(tmp_path / "base"), tokenizer(), packing=True, learning_rate=0.02)
+
+    with (
+        mlflow.start_run() as run,
+        pytest.warns(QuorumWarning, match=r"Texts are cut off .*: \d\d\.\d % of the tokens"),
+    ):
+        trained = QuorumTorch(**parts, agents=2, epochs=6).fit(rows)
+
+    asked = [turns(user=each) for each in NEW]
+    assert 0.1 < trained.history.train_cut_tokens.mean() < 0.3
+    assert [
+        each.prediction for each in trained.transform(spark.createDataFrame(zip(asked), schema)).collect()
+    ] == WANTED
+    served = mlflow.pyfunc.load_model(f"runs:/{run.info.run_id}/model")
+    assert list(served.predict(pd.DataFrame({"messages": asked})).prediction) == WANTED
+
+
 def test_a_run_of_behaviour_5_keeps_the_functions_of_its_release(tmp_path):
     """A file of model.python calls today's adapter when its run is resumed or scored."""
     task = TASKS["numbers"]

@@ -56,6 +56,12 @@ class Definition:
         """Returns the number of rows that go through the module at a time."""
         return min(batch_size, self.micro_batch_size or self.adapter.micro_batch_size or batch_size)
 
+    def evaluated_at_once(self, batch_size: int) -> int:
+        """Does the same without gradients. The trial has the batch size of training."""
+        if self.adapter.evaluates_whole and not self.adapter.is_on_trial:
+            return min(batch_size, self.micro_batch_size or batch_size)
+        return self.at_once(batch_size)
+
     @staticmethod
     def build(reference: str, content: bytes, arguments: list[str], seed: int, run: Run | None = None) -> "Definition":
         """Builds the model of a PythonCode.java. The same seed gives the same initial values."""

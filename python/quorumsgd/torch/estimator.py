@@ -78,10 +78,10 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         Decodes, tokenizes or augments a minibatch ahead of its step, in other processes. Its values join `rows`.
     predict : (model, rows) -> tensor, list or dict of those, optional
         Returns one entry for each row. `transform` needs it.
-    optimizer : (model) -> torch.optim.Optimizer, optional
+    optimizer : (model) -> torch.optim.Optimizer, or a list of them for different parameters, optional
         By default `torch.optim.AdamW(model.parameters())`.
     scheduler : (optimizer) or (optimizer, steps) -> learning-rate scheduler, optional
-        `steps` is the number of its steps in the run.
+        `steps` is the number of its steps in the run. It may treat several optimisers as one, or return one for each.
     scheduler_interval : "step" or "epoch", default "step"
         How often the scheduler steps.
     metrics : (model, minibatches) -> dict of numbers, optional

@@ -84,7 +84,7 @@ class _Minibatches:
 
     def __init__(self, network: Network, table: Table, batch_size: int, key: int) -> None:
         self._key = key
-        self._network, self._table, self._at_once = network, table, network.definition.at_once(batch_size)
+        self._network, self._table, self._at_once = network, table, network.definition.evaluated_at_once(batch_size)
 
     def __len__(self) -> int:
         return math.ceil(len(self._table) / self._at_once)

@@ -313,6 +313,8 @@ class Network:
             raise RejectedError("loss", "a tensor without a gradient", expected)
         if self.parts:
             self.notes.add(self.parts, part.size)
+        for name, (value, weight) in self.definition.adapter.notes(part).items():
+            self.notes.add({name: value}, weight)
         loss = loss if share == 1 else loss * share
         scaled = loss if scale == 1 else loss.float() * scale
         if embeddings:

@@ -10,6 +10,8 @@ from quorumsgd.torch.rejection import RejectedError
 
 # The share of a round that its steps have waited for `prepare`; OwnMetrics.java knows this name.
 WAITING = "waiting_for_data"
+# The share of the tokens that have been cut off, and that of the prompts which have lost their end. It knows these too.
+CUT_TOKENS, CUT_PROMPTS = "cut_tokens", "cut_prompts"
 _MOST = 50
 
 

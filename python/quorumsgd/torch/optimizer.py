@@ -4,6 +4,7 @@ import inspect
 import json
 import warnings
 from collections.abc import Callable
+from contextlib import nullcontext
 from dataclasses import replace
 from typing import Any
 from unittest import mock
@@ -18,6 +19,7 @@ from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.epochs import epoch_of
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.momentum import CommonMomentum, without_momentum
+from quorumsgd.torch.nested_optimizers import Schedulers, Several, loading_in_place, members
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.vectors import Flat
@@ -42,11 +44,15 @@ def with_default(definition: Definition) -> Definition:
 
 def create(definition: Definition) -> torch.optim.Optimizer:
     optimizer = (definition.optimizer or _adamw)(definition.module)
+    if isinstance(optimizer, list | tuple) and {isinstance(each, torch.optim.Optimizer) for each in optimizer} == {
+        True
+    }:
+        return Several(optimizer)
     if not isinstance(optimizer, torch.optim.Optimizer):
         raise RejectedError(
             "optimizer",
             type(optimizer).__name__,
-            "a function from the model to a torch.optim.Optimizer; a scheduler has the function scheduler",
+            "a function from the model to a torch.optim.Optimizer or several; a scheduler has the function scheduler",
         )
     return optimizer
 
@@ -85,7 +91,7 @@ def _step(optimizer: torch.optim.Optimizer) -> None:
 
 def least_state(optimizer: torch.optim.Optimizer) -> int:
     """Returns how many copies of the parameters its state is sure to have."""
-    return 2 if isinstance(optimizer, torch.optim.Adam | torch.optim.AdamW) else 0
+    return 2 if all(isinstance(each, torch.optim.Adam | torch.optim.AdamW) for each in members(optimizer)) else 0
 
 
 def _rate(group: dict[str, Any]) -> float:
@@ -105,7 +111,7 @@ class Stepper:
         self._periods = epoch_of(steps - 1, self._every) + 1
         self._momentum: CommonMomentum | None = None
         self._begin()
-        self.name = type(self._optimizer).__name__
+        self.name = " and ".join(type(each).__name__ for each in members(self._optimizer))
         self._initial = VectorFile.of(*self.parts())
 
     def _begin(self) -> None:
@@ -124,6 +130,8 @@ class Stepper:
             self._scheduler = definition.scheduler(self._optimizer, *length)
             if isinstance(self._scheduler, ReduceLROnPlateau):  # Its reductions arrive in the rates of the steps.
                 self.plateau, self._scheduler = plateau.describe(self._scheduler, self._rates), None
+            elif isinstance(self._scheduler, list | tuple):
+                self._scheduler = Schedulers(self._scheduler)
             elif not hasattr(self._scheduler, "step"):
                 raise RejectedError("scheduler", type(self._scheduler).__name__, "an object with the method step()")
 
@@ -235,7 +243,9 @@ class Stepper:
             with warnings.catch_warnings():
                 warnings.simplefilter("ignore")
                 self._advance(steps)
-        self._optimizer.load_state_dict(restored)
+        is_in_place = self._network.behaviour >= since.INNER_OPTIMIZERS and not self.is_plain
+        with loading_in_place() if is_in_place else nullcontext():
+            self._optimizer.load_state_dict(restored)
 
 
 def _describe(value: Any, parts: list[Tensor]) -> Any:

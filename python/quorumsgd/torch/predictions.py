@@ -46,7 +46,7 @@ def _parts(network: Network, batch: pa.RecordBatch) -> Iterator[pa.RecordBatch]:
     fixed = {name for name, shape in (network.shapes or {}).items() if RAGGED not in shape}
     arrays = [batch.column(name) for name in fixed.intersection(batch.schema.names)]
     lengths = [each.value_lengths().to_pylist() for each in arrays if pa.types.is_list(each.type)]
-    at_once, begin = network.definition.at_once(batch.num_rows), 0
+    at_once, begin = network.definition.evaluated_at_once(batch.num_rows), 0
     for _, run in itertools.groupby(zip((row // at_once for row in range(batch.num_rows)), *lengths, strict=True)):
         size = len(list(run))
         yield batch if size == batch.num_rows else batch.slice(begin, size)

@@ -46,3 +46,7 @@ QUICK_SUMS: Final = 7
 UNREAD_STEPS: Final = 7
 # On a CPU, the gradient of a large embedding table and its norm come from the rows that a step has looked up.
 LOOKED_UP_ROWS: Final = 7
+# A language model gets SFTTrainer's end tokens, pieces of long texts, evaluation size and arguments, and no cache.
+SFT_TRAINER: Final = 7
+# An optimiser inside another one keeps its groups when its state is loaded, and so follows the schedule.
+INNER_OPTIMIZERS: Final = 7

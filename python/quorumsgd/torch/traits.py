@@ -12,6 +12,7 @@ from torch.optim import Optimizer
 from quorumsgd.torch import since
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.files import VectorFile
+from quorumsgd.torch.nested_optimizers import members
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.optimizer import create, is_plain
 from quorumsgd.torch.position import Position
@@ -95,15 +96,18 @@ def follow(network: Network, optimizer: Optimizer, position: Flat, copies: Seque
     network.bind(position)
     if projects:
         _write_copies(optimizer, copies)
+        holders = [*members(optimizer), optimizer]
         memory = {parameter: copy.deepcopy(own) for parameter, own in optimizer.state.items()}
+        owned = [list(each.state) for each in holders]
         settings = [dict(group) for group in optimizer.param_groups]
         for group in optimizer.param_groups:
             group["lr"] = 0.0
         _step(network, optimizer, position, Flat(torch.zeros_like(position.values)))
         for group, own in zip(optimizer.param_groups, settings, strict=True):
             group.update(own)
-        optimizer.state.clear()
-        optimizer.state.update(memory)
+        for holder, parameters in zip(holders, owned, strict=True):
+            holder.state.clear()
+            holder.state.update({each: memory[each] for each in parameters})
     _write_copies(optimizer, copies)
 
 

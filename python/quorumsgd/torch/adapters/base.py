@@ -45,6 +45,8 @@ class Adapter:
     # The column of a classifier's labels, in place of the run's.
     label: str | None = None
     micro_batch_size: int | None = None
+    # Whether that size is only for training.
+    evaluates_whole = False
     # Those of its `columns` whose names follow that of the column `prediction`.
     derived_columns: Sequence[str] = ()
     has_metrics = False
@@ -101,6 +103,10 @@ class Adapter:
     def weight(self, rows: Rows) -> int:
         """Returns the number of terms in the mean loss of a micro-batch."""
         return rows.size
+
+    def notes(self, rows: Rows) -> Mapping[str, tuple[float, float]]:
+        """Returns numbers that the run reports, each with its weight, after the loss of a training minibatch."""
+        return {}
 
     def classes(self, rows: Rows, label: str) -> Tensor | None:
         """Returns the class numbers in a label column."""

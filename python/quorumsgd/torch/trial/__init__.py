@@ -34,7 +34,7 @@ from quorumsgd.torch.notes import Notes
 from quorumsgd.torch.position import Position
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
-from quorumsgd.torch.trial import exchanged, labels, memory
+from quorumsgd.torch.trial import exchanged, labels, memory, wrappers
 from quorumsgd.torch.vectors import Flat, zeros
 
 
@@ -92,6 +92,7 @@ def run(
     ):
         optimizer.require_no_hidden_scheduler(definition)
     stepper = optimizer.Stepper(network, 1000) if definition.optimizer else None
+    of_optimizer = []
     if stepper:
         trained = [each["name"] for each in layout["parameters"]]
         before = state.checksums(module, trained)
@@ -100,6 +101,7 @@ def run(
             raise RejectedError(f"tensor {name}", "changed by the optimiser's step", "the loss to update it")
         if not stepper.is_plain:
             stepper.load(VectorFile.of(*stepper.parts()))
+            of_optimizer = wrappers.warnings(network, stepper, position, gradient)
     if tracks_state:
         position.reset(reference.start).perturb(2)
         _gradient(network, network.minibatch(batches[1], 2), position, reference.buffers, gradient)
@@ -149,7 +151,7 @@ def run(
         "metricNames": [*names, *metrics] if metrics or not has_metrics else None,
         "traits": found,
         "embeddings": _embeddings(module),
-        "warnings": [*definition.adapter.warnings, *filter(None, [failed_guess])],
+        "warnings": [*definition.adapter.warnings, *of_optimizer, *filter(None, [failed_guess])],
     }
 
 

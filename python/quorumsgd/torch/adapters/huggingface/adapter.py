@@ -9,12 +9,23 @@ from typing import Any
 
 import torch
 from torch import Tensor, nn
+from torch.utils.checkpoint import checkpoint
 
 from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, current_run
-from quorumsgd.torch.adapters.huggingface import arguments, checkpoints, classification, padding, recognition
+from quorumsgd.torch.adapters.huggingface import (
+    arguments,
+    checkpoints,
+    classification,
+    generation,
+    padding,
+    recognition,
+    saving,
+)
 from quorumsgd.torch.adapters.huggingface.as_given import AsGiven
+from quorumsgd.torch.adapters.huggingface.causal import CausalLanguage
 from quorumsgd.torch.adapters.huggingface.task import Collator, Source, Task
+from quorumsgd.torch.notes import CUT_PROMPTS, CUT_TOKENS
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -47,19 +58,20 @@ def from_transformers(
         Loads the model on an executor.
     tokenizer : tokenizer or image processor
     text : str, or two of them
-        The column of the texts, prompts or words, or the columns of a pair.
+        The column of the texts, prompts, conversations, token ids or words, or the columns of a pair.
     label : str, several of them, or None
         The column of classes, numbers, completions or target texts. With None a language model learns the texts.
     image : str, optional
         The column of the images; by default "image" or "content".
-    args : TrainingArguments, optional
+    args : TrainingArguments or SFTConfig, optional
         What they leave open is as in Trainer. The keywords of QuorumTorch take precedence.
     collator : (examples) -> dict of tensors, optional
         Replaces the task's usual data collator.
     learning_rate : float, default 5e-5
     precision : "float32", "bfloat16" or "float16"
     **keywords
-        Single training arguments such as weight_decay, the tokenizer's options such as max_length, and max_new_tokens.
+        Single training arguments such as weight_decay or packing, the tokenizer's options such as max_length, and
+        max_new_tokens.
     """
     known = _options_of(tokenizer, keywords)
     options = {name: value for name, value in keywords.items() if name in known}
@@ -75,7 +87,7 @@ def from_transformers(
         _names(label),
         collator,
         options,
-        arguments.of(args),
+        arguments.of(args, tokenizer),
         _training_keywords(others, known) if others and current_run().behaviour >= since.TRANSFORMERS_TRAINER else {},
         stated,
     )
@@ -105,6 +117,22 @@ def _training_keywords(given: Mapping[str, Any], of_tokenizer: set[str]) -> dict
     return arguments.honoured(given)
 
 
+def _with_special_tokens(processor: Any, args: arguments.Arguments, options: Mapping[str, Any]) -> Any:
+    """Leaves the user's tokenizer as it is."""
+    stated = {name: token for name in ("eos_token", "pad_token") if (token := getattr(args, name))}
+    has_no_padding = getattr(processor, "pad_token", "") is None
+    if not hasattr(processor, "pad") or not (stated or has_no_padding or "padding_side" in options):
+        return processor
+    processor = copy.deepcopy(processor)
+    for name, token in stated.items():
+        if token not in processor.get_vocab():
+            raise RejectedError(f"training argument {name}", token, "a token of the vocabulary")
+        setattr(processor, name, token)
+    processor.pad_token = processor.pad_token or processor.eos_token or processor.unk_token  # GPT-2 has none.
+    processor.padding_side = options.get("padding_side") or processor.padding_side
+    return processor
+
+
 class HuggingFaceAdapter(Adapter):
     """Holds the arguments of from_transformers, and the task once a module has been built."""
 
@@ -122,19 +150,23 @@ class HuggingFaceAdapter(Adapter):
     ) -> None:
         super().__init__(model, processor, inputs, labels, collator, options, args, keywords, stated)
         self._is_released = self.run.behaviour < since.TRANSFORMERS_TRAINER
-        if hasattr(processor, "pad") and (getattr(processor, "pad_token", "") is None or "padding_side" in options):
-            processor = copy.deepcopy(processor)
-            processor.pad_token = processor.pad_token or processor.eos_token or processor.unk_token  # GPT-2 has none.
-            processor.padding_side = options.get("padding_side") or processor.padding_side
         # Until behaviour 5, the tokenizer got the training arguments and ignored them, and AdamW was always fused.
         given = {"optim": "adamw_torch_fused"} if self._is_released else args | keywords
+        self._is_sft = self.run.behaviour >= since.SFT_TRAINER
+        if not self._is_sft:
+            ignored = {*arguments.OF_SFT, *arguments.OF_TOKENIZER, "chat_template"}
+            given = {name: value for name, value in given.items() if name not in ignored}
         self._args = arguments.Arguments(given | stated)
-        self._source = Source(processor, inputs, labels, collator, options, self.run)
+        options = options if "max_length" in options else self._args.tokenizer_options() | options
+        inputs = [self._args.dataset_text_field] if inputs == ["text"] else inputs
+        processor = _with_special_tokens(processor, self._args, options)
+        self._source = Source(processor, inputs, labels, collator, options, self.run, self._args)
         self._precision = "bfloat16" if self._args.bf16 else "float16" if self._args.fp16 else "float32"
         self.label = labels[0] if labels and not self._is_released else None
         self._refusal: RejectedError | None = None
         if self._args.gradient_accumulation_steps > 1:
             self.micro_batch_size = self._args.per_device_train_batch_size
+        self.evaluates_whole = self._is_sft
 
     def adopt(self, module: nn.Module) -> None:
         head = recognition.head_of(module, self._source)
@@ -157,17 +189,22 @@ class HuggingFaceAdapter(Adapter):
             self._task = recognition.task_of(head, self._source)(self._source, config)
         except RejectedError as error:  # The user's own loss may suit the model.
             self._task, self._refusal = AsGiven(self._source, config), error
-        self.derived_columns = self._task.derived_columns
+        self.derived_columns, self.warnings = self._task.derived_columns, self._task.warnings
+        if not isinstance(self._task, CausalLanguage) and not self._refusal:
+            self._args.require_no_causal_ones()
         is_known = not isinstance(self._task, AsGiven) and self._source.options.get("padding") != "max_length"
         self._task.divides = is_known and padding.is_divisible(module, head)
         if self._args.label_smoothing_factor and not getattr(self._task, "problem", "single").startswith("single"):
             raise RejectedError("label_smoothing_factor", self._args.label_smoothing_factor, "0 without single classes")
         if hasattr(head, "generate") and hasattr(head, "generation_config"):
-            checkpoints.set_generation(head, self._args.generation(), self._task.positions)
+            generation.configure(head, self._args.generation(), self._task.positions)
+        if config is not None:
+            checkpoints.align_special_tokens(head, self._source.processor, self._task.text_config)
+        if self._is_sft:
+            checkpoints.train_without_cache(head)
+        self._task.adopt(module, head)
         if self._args.gradient_checkpointing:
             self._args.enable_checkpointing(head)
-        if config is not None:
-            checkpoints.align_special_tokens(head, self._source.processor)
         module.train()  # from_pretrained has chosen evaluation mode, and not the user.
 
     @cached_property
@@ -182,7 +219,7 @@ class HuggingFaceAdapter(Adapter):
         if self._is_released:
             return super().settings(module)
         trained = sum(each.numel() for each in module.parameters() if each.requires_grad)
-        return {**self._args.settings(), "fineTuned": trained}
+        return {**self._args.settings(self.run.behaviour), "fineTuned": trained}
 
     def prepare(self, rows: Rows) -> dict[str, Any]:
         return self._task.batch(rows)
@@ -199,6 +236,28 @@ class HuggingFaceAdapter(Adapter):
         tokens = task.tokens(module, rows)
         if "labels" not in tokens and (labels := task.labels(rows)) is not None:
             tokens["labels"] = labels
+        if not (further := rows.get("further_tokens")):
+            return self._grouped_loss(module, rows, tokens)
+        if counts := rows["token_counts"]:
+            counts["first"], counts["further"] = counts["first"] + counts["further"], 0
+        total = rows["labelled_tokens"]
+        first = total - sum(count for _, count in further)
+        # Their activations are computed again in the backward pass, so that a long text needs no more memory.
+        losses = [(checkpoint(self._grouped_loss, module, rows, each, use_reentrant=False), n) for each, n in further]
+        losses += [(self._grouped_loss(module, rows, tokens), first)] if first else []
+        return sum(loss * (count / total) for loss, count in losses)
+
+    def notes(self, rows: Rows) -> dict[str, tuple[float, float]]:
+        """Further pieces count as cut off unless `loss` has read them, which the user's own loss may not do."""
+        if not (counts := rows.get("token_counts")):
+            return {}
+        lost = counts["cut"] + counts["further"]
+        total = max(1, counts["first"] + lost)
+        of_prompts = {CUT_PROMPTS: (counts["ends"] / rows.size, rows.size)} if self._task.shifts_labels else {}
+        return {CUT_TOKENS: (lost / total, total)} | of_prompts
+
+    def _grouped_loss(self, module: Any, rows: Rows, tokens: dict[str, Any]) -> Any:
+        task = self._task
         groups = [each for _, each in task.groups(tokens)]
         counts = list(map(task.count, groups))
         if not sum(counts):
@@ -211,7 +270,7 @@ class HuggingFaceAdapter(Adapter):
 
     def _mean_loss(self, module: Any, rows: Rows, tokens: dict[str, Any]) -> Any:
         with autocast(self._precision, rows):
-            outputs = module(**tokens)
+            outputs = module(**tokens, **self._task.forward_options)
         if not self._args.label_smoothing_factor:
             return outputs.loss
         from transformers.trainer_pt_utils import LabelSmoother
@@ -245,7 +304,7 @@ class HuggingFaceAdapter(Adapter):
 
     def packages(self) -> list[str]:
         is_image = isinstance(self._task, classification.ImageClassification)
-        return ["transformers", "tokenizers", *(["pillow", "torchvision"] if is_image else ["sentencepiece"])]
+        return ["transformers", "tokenizers", *(["pillow", "torchvision"] if is_image else ["sentencepiece", "jinja2"])]
 
     def blueprint(self, module: nn.Module) -> str | None:
         return checkpoints.blueprint(module)
@@ -255,4 +314,4 @@ class HuggingFaceAdapter(Adapter):
         return module
 
     def save_pretrained(self, module: nn.Module, path: str, *, merge: bool) -> None:
-        checkpoints.save(module, self._source.processor, path, merge=merge)
+        saving.save(module, self._source.processor, path, self._task.made_up_inputs, merge=merge)

@@ -6,12 +6,14 @@ import inspect
 import math
 import re
 from collections.abc import Mapping
+from contextlib import suppress
 from types import SimpleNamespace
 from typing import Any
 
 import torch
 from torch import nn
 
+from quorumsgd.torch import since
 from quorumsgd.torch.rejection import RejectedError
 
 # With the defaults of Trainer. Where that is None, Quorum's own key decides.
@@ -50,13 +52,37 @@ HONOURED: dict[str, Any] = {
     "generation_num_beams": None,
     "max_new_tokens": None,
 }
+# Those of trl's SFTConfig, with what Quorum does without one.
+OF_SFT: dict[str, Any] = {
+    "assistant_only_loss": True,
+    "completion_only_loss": None,
+    "packing": False,
+    "packing_strategy": "bfd",
+    "padding_free": False,
+    "truncation_mode": None,
+    "dataset_text_field": "text",
+    "eos_token": None,
+    "pad_token": None,
+    "router_aux_loss_coef": None,
+    "loss_type": "nll",
+}
+HONOURED |= OF_SFT
+# As keywords, these are options of the tokenizer.
+OF_TOKENIZER = ("max_length", "pad_to_multiple_of")
+# The router_aux_loss_coef of an SFTConfig that leaves it to the model's configuration.
+OF_MODEL = "model"
+_CHOICES = {
+    "packing_strategy": ("bfd", "bfd_split"),
+    "truncation_mode": ("keep_start", "keep_end"),
+    "loss_type": ("nll", "chunked_nll"),
+}
 # Trainer's logs, checkpoints, loaders and processes, whose work Quorum does in its own way.
 _HARMLESS = re.compile(
     r"(logging|log|save|hub|trackio|dataloader|ddp|do|eval|include)_\w+|\w+_full_eval|(overwrite_)?output_dir|report_to"
     r"|run_name|project|disable_tqdm|debug|skip_memory_metrics|prediction_loss_only|batch_eval_metrics|tf32|use_cache"
     r"|remove_unused_columns|label_names|length_column_name|predict_with_generate|average_tokens_across_devices"
     r"|full_determinism|torch_empty_cache_steps|local_rank|accelerator_config|fsdp_config|ignore_data_skip"
-    r"|restore_callback_states_from_checkpoint|enable_jit_checkpoint"
+    r"|restore_callback_states_from_checkpoint|enable_jit_checkpoint|dataset_num_proc|shuffle_dataset|trust_remote_code"
 )
 # The names in newer versions of transformers, which take precedence.
 _RENAMED = {
@@ -68,6 +94,9 @@ _ADVICE = {
     "push_to_hub": "upload what save_pretrained writes",
     "resume_from_checkpoint": "QuorumTorch has resume",
     "torch_compile": "model() can call torch.compile",
+    "model_init_kwargs": "model() can pass them",
+    "chat_template_path": "set tokenizer.chat_template",
+    "dataset_kwargs": "a column of token ids is taken as it is",
     "data_seed": "seed decides the order of the rows",
 }
 
@@ -79,14 +108,12 @@ def names() -> set[str]:
     return {field.name for field in dataclasses.fields(Seq2SeqTrainingArguments)} | HONOURED.keys() | _RENAMED.keys()
 
 
-def of(args: Any) -> dict[str, Any]:
+def of(args: Any, tokenizer: Any = None) -> dict[str, Any]:
     """Returns the honoured values of TrainingArguments. They need no accelerate, and hold no token."""
     if args is None:
         return {}
     if not dataclasses.is_dataclass(args) or not hasattr(args, "num_train_epochs"):
         raise RejectedError("args", type(args).__name__, "TrainingArguments")
-    if getattr(getattr(args, "accelerator_config", None), "split_batches", False):
-        raise RejectedError("training argument split_batches", True, "False; the batch size is that of one agent")
     given = {
         field.name: getattr(args, field.name)
         for field in dataclasses.fields(args)
@@ -94,7 +121,18 @@ def of(args: Any) -> dict[str, Any]:
     }
     if given.get("data_seed") == given["seed"]:
         del given["data_seed"]
-    return honoured(given)
+    if not hasattr(args, "dataset_text_field"):
+        return honoured(given)
+    own = {name: getattr(args, name, None) for name in OF_TOKENIZER}
+    given = honoured({name: value for name, value in given.items() if name not in own}) | own
+    if given.get("router_aux_loss_coef", 0) is None:
+        given["router_aux_loss_coef"] = OF_MODEL
+    if given.get("assistant_only_loss"):
+        with suppress(ImportError, TypeError, ValueError):  # Without one of trl's, Quorum finds the turns itself.
+            from trl.chat_template_utils import get_training_chat_template
+
+            given["chat_template"] = get_training_chat_template(tokenizer, require_prefix_preservation=False)
+    return given
 
 
 def _default(field: dataclasses.Field[Any]) -> Any:
@@ -112,6 +150,15 @@ def honoured(given: Mapping[str, Any]) -> dict[str, Any]:
         if name not in HONOURED and not _HARMLESS.fullmatch(name) and not is_off:
             advice = _ADVICE.get(name, "Quorum does not support it")
             raise RejectedError(f"training argument {name}", value, f"its default; {advice}")
+    accelerator = plain.get("accelerator_config") or {}
+    accelerator = accelerator if isinstance(accelerator, Mapping) else getattr(accelerator, "__dict__", {})
+    if accelerator.get("split_batches"):
+        raise RejectedError("training argument split_batches", True, "False; the batch size is that of one agent")
+    if steps := (accelerator.get("gradient_accumulation_kwargs") or {}).get("num_steps"):
+        raise RejectedError("training argument num_steps in accelerator_config", steps, "gradient_accumulation_steps")
+    for name, choices in _CHOICES.items():
+        if plain.get(name) not in (None, *choices) and (name != "packing_strategy" or plain.get("packing", True)):
+            raise RejectedError(f"training argument {name}", plain[name], " or ".join(choices))
     if plain.get("optim", "sgd") not in _OPTIMIZERS:
         expected = f"{', '.join(_OPTIMIZERS)}; replace the function optimizer for another"
         raise RejectedError("training argument optim", plain["optim"], expected)
@@ -126,12 +173,24 @@ class Arguments(SimpleNamespace):
     """The honoured arguments as attributes."""
 
     def __init__(self, given: Mapping[str, Any]) -> None:
-        super().__init__(**HONOURED | dict(given))
+        super().__init__(**HONOURED | {"chat_template": None} | dict(given))
 
-    def settings(self) -> dict[str, dict[str, Any]]:
+    def tokenizer_options(self) -> dict[str, Any]:
+        """Returns what an SFTConfig asks of the tokenizer."""
+        options = {name: value for name in OF_TOKENIZER if isinstance(value := getattr(self, name, None), int)}
+        return options | ({"truncation": False} if getattr(self, "max_length", 0) is None else {})
+
+    def require_no_causal_ones(self) -> None:
+        for name in ("packing", "padding_free"):
+            if getattr(self, name):
+                raise RejectedError(f"training argument {name}", True, "False, except for a causal language model")
+
+    def settings(self, behaviour: int) -> dict[str, dict[str, Any]]:
+        accumulates = self.gradient_accumulation_steps > 1 and behaviour >= since.SFT_TRAINER
+        evaluated = max(HONOURED["per_device_train_batch_size"], self.per_device_train_batch_size)
         values = {
             "batch-size": self.per_device_train_batch_size * self.gradient_accumulation_steps,
-            "evaluation.batch-size": self.per_device_eval_batch_size,
+            "evaluation.batch-size": self.per_device_eval_batch_size or (evaluated if accumulates else None),
             "gradient.clip-norm": self.max_grad_norm if (self.max_grad_norm or 0) > 0 else None,
             "seed": self.seed,
         }

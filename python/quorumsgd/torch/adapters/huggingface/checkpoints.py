@@ -1,4 +1,4 @@
-"""Makes a loaded checkpoint ready for training, and saves or describes the tuned one."""
+"""Makes a loaded checkpoint ready for training, and describes the tuned one."""
 
 import copy
 import json
@@ -12,8 +12,6 @@ from torch import Tensor, nn
 from torch.utils._pytree import tree_map_only
 
 _SHORT = (torch.float16, torch.bfloat16)
-# As in a pipeline.
-_NEW_TOKENS = 256
 
 
 def is_peft(module: nn.Module) -> bool:
@@ -30,7 +28,7 @@ def train_in_float32(module: nn.Module) -> None:
     }
     if short and not is_peft(module):
         module.float()
-        for config in _configs(module):
+        for config in configs(module):
             config.dtype = torch.float32
         return
     head = [None, *(part for part in module.modules() if isinstance(part, nn.Linear))][-1]
@@ -41,7 +39,15 @@ def train_in_float32(module: nn.Module) -> None:
             part.register_forward_hook(partial(_cast_output, dtype))
 
 
-def _configs(module: nn.Module) -> list[Any]:
+def compute_in_float32(module: nn.Module) -> None:
+    """Converts a frozen base too."""
+    for part in module.float().modules():
+        for key, hook in list(part._forward_hooks.items()):
+            if getattr(hook, "func", None) is _cast_output:
+                del part._forward_hooks[key]
+
+
+def configs(module: nn.Module) -> list[Any]:
     return [part.config for part in module.modules() if hasattr(getattr(part, "config", None), "to_json_string")]
 
 
@@ -53,39 +59,27 @@ def _cast_output(dtype: torch.dtype, part: nn.Module, inputs: Any, output: Any) 
     return _cast(dtype, output)
 
 
-def align_special_tokens(model: Any, tokenizer: Any) -> None:
+def train_without_cache(model: Any) -> None:
+    """With a cache, a model takes packed rows for a single one. Generation keeps its cache."""
+    generation = getattr(model, "generation_config", None)
+    if generation is not None and generation.use_cache is None:
+        generation.use_cache = True
+    for config in configs(model):
+        if getattr(config, "use_cache", False):
+            config.use_cache = False
+
+
+def align_special_tokens(model: Any, tokenizer: Any, text_config: Any) -> None:
     """Copies the tokenizer's special tokens into the model's configurations, as Trainer does."""
     generation = getattr(model, "generation_config", None)
     for name in ("pad_token_id", "bos_token_id", "eos_token_id"):
         token = getattr(tokenizer, name, None)
-        for config in (model.config, generation) if token is not None else ():
+        for config in (model.config, text_config, generation) if token is not None else ():
             known = getattr(config, name, None)
             known = known if isinstance(known, list) else [] if known is None else [known]
             if config is not None and token not in known:
                 ends_too = config is generation and name == "eos_token_id" and known
                 setattr(config, name, [token, *known] if ends_too else token)
-
-
-def set_generation(model: Any, stated: dict[str, Any], positions: int | None) -> None:
-    """States what `generate` and a pipeline would each decide otherwise, so that both agree with `transform`."""
-    config = model.generation_config
-    for name, value in stated.items():
-        setattr(config, name, value)
-    config.do_sample = bool(config.do_sample)
-    (getattr(model.config, "task_specific_params", None) or {}).pop("text-generation", None)  # GPT-2's would sample.
-    if "max_length" in stated:
-        config.max_new_tokens = stated.get("max_new_tokens")
-    elif not config.max_new_tokens and not (model.config.is_encoder_decoder and (config.max_length or 0) > 20):
-        config.max_new_tokens = min(_NEW_TOKENS, (positions or 2 * _NEW_TOKENS) // 2)
-
-
-def save(module: Any, processor: Any, path: str, *, merge: bool) -> None:
-    """Changes the module."""
-    if merge and hasattr(module, "merge_and_unload"):
-        # 16 bits would round away most of what the adapters have learnt.
-        module = module.float().merge_and_unload()
-    module.save_pretrained(path)
-    processor.save_pretrained(path)
 
 
 def blueprint(module: Any) -> str | None:

@@ -107,6 +107,12 @@ class ImageClassification(TextClassification):
         images = [reading.image(each, name) for each in reading.inputs(rows, name)]
         return [{"pixel_values": each} for each in self.source.processor(images, return_tensors="pt")["pixel_values"]]
 
+    def made_up_inputs(self) -> list[dict[str, Tensor]]:
+        from PIL import Image
+
+        images = [gradient("L").convert("RGB") for gradient in (Image.linear_gradient, Image.radial_gradient)]
+        return [{"pixel_values": self.source.processor(images, return_tensors="pt")["pixel_values"]}]
+
     def pad(self, examples: list[Example], **options: Any) -> Mapping[str, Any]:
         return {"pixel_values": torch.stack([each["pixel_values"] for each in examples])}
 
@@ -160,7 +166,7 @@ class TokenClassification(Task):
         name, texts = self.source.labels[0], self._words(rows)
         given = reading.values(rows, name)
         if texts is None:
-            return self.with_token_labels(self.inputs(rows), given, lambda each: self._classes.number(each, name))
+            return self.with_token_labels(self.inputs(rows), given, lambda each: self._classes.number(each, name), name)
         examples = []
         for words, own in zip(texts, given, strict=True):
             if not isinstance(own, list) or len(own) != len(words):

@@ -19,7 +19,8 @@ _SHOWN_CLASSES = 5
 def values(rows: Rows, name: str) -> list[Any]:
     """Returns a column as Python values, without waiting for the device."""
     if name not in rows:
-        raise RejectedError(f"column {name}", "none", f"one of {', '.join(each for each in rows if each != 'tokens')}")
+        columns = rows.arrow.schema.names if isinstance(rows, Rows) else rows
+        raise RejectedError(f"column {name}", "none", f"one of {', '.join(columns)}")
     if isinstance(rows, Rows) and name not in (rows._added or ()):
         return list(rows.arrow.column(name).to_pylist())
     return [each.tolist() if isinstance(each, Tensor) else each for each in rows[name]]

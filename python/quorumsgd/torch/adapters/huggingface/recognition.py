@@ -8,6 +8,7 @@ from torch import nn
 from quorumsgd.torch.adapters.base import uncompiled
 from quorumsgd.torch.adapters.huggingface import checkpoints, classification, language
 from quorumsgd.torch.adapters.huggingface.as_given import AsGiven
+from quorumsgd.torch.adapters.huggingface.causal import CausalLanguage
 from quorumsgd.torch.adapters.huggingface.task import Source, Task
 from quorumsgd.torch.rejection import RejectedError
 
@@ -68,7 +69,7 @@ def _known_task(head: Any, source: Source) -> type[Task]:
     if _is(head, "Classification"):
         return classification.TextClassification if has_classes else AsGiven
     if _is(head, "PreTrainedModel") and head.can_generate() and _takes_labels(head):
-        return language.SequenceToSequence if head.config.is_encoder_decoder else language.CausalLanguage
+        return language.SequenceToSequence if head.config.is_encoder_decoder else CausalLanguage
     is_bare = _is(head, "ForPreTraining") or (_is(head, "PreTrainedModel") and not _takes_labels(head))
     if is_bare and not source.collator:
         expected = "one with a head for classes, numbers, tokens or text, such as AutoModelForSequenceClassification"

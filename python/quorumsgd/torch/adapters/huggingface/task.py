@@ -1,18 +1,26 @@
 """What all tasks share: examples as a Trainer's dataset would hold them, and the collator that joins them."""
 
+import copy
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+import torch
 from torch import Tensor, nn
 
+from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.adapters.huggingface import padding, reading
+from quorumsgd.torch.adapters.huggingface.arguments import Arguments
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
 Example = dict[str, Any]
 Collator = Callable[[list[Any]], Mapping[str, Any]]
+
+# More tokens than any text has.
+ENDLESS = 1 << 30
 
 
 @dataclass(frozen=True)
@@ -25,6 +33,7 @@ class Source:
     collator: Collator | None
     options: Mapping[str, Any]
     run: Run
+    args: Arguments
 
 
 class Task:
@@ -37,26 +46,75 @@ class Task:
     # Whether the model may get a minibatch in groups of similar length.
     divides = False
     derived_columns: Sequence[str] = ("prediction_label", "prediction_probability")
+    # Further arguments of the model in the loss.
+    forward_options: Mapping[str, Any] = {}
 
     def __init__(self, source: Source, config: Any) -> None:
         self.source, self.config, self.tokenizer = source, config, source.processor
         self.options = {"truncation": True} | dict(source.options)
-        self.positions: int | None = getattr(config, "max_position_embeddings", None)
+        self.warnings: list[str] = []
+        is_composite = source.run.behaviour >= since.SFT_TRAINER and hasattr(config, "text_config")
+        self.text_config = config.get_text_config() if is_composite else config
+        self.positions: int | None = getattr(self.text_config, "max_position_embeddings", None)
         longest = getattr(self.tokenizer, "model_max_length", 0)
         if self.options["truncation"] and self.positions and 0 < self.positions < longest:
             # RoBERTa and its relatives have 514, of which they skip two.
             self.options.setdefault("max_length", self.positions - 2 * (self.positions % 8 == 2))
+        self.limit: int = min(self.options.get("max_length") or longest or ENDLESS, ENDLESS)
+
+    def adopt(self, module: Any, head: Any) -> None:
+        """Prepares a newly built module. `head` is the model inside its wrappers."""
+
+    def warn(self, warning: str) -> None:
+        """The run shows the warnings of its trial."""
+        if warning not in self.warnings:
+            self.warnings.append(warning)
 
     def batch(self, rows: Rows) -> dict[str, Any]:
-        """Is the function `prepare`. New rows need no valid labels, so it is the loss that refuses them."""
+        """Is the function `prepare`. New rows need no valid labels, so it is the loss that refuses them.
+
+        "tokens" has one example for each row. The rest of long texts is in "further_tokens", in passes of that size.
+        """
         try:
-            examples = self.examples(rows)
+            examples, rest = self.pieces(self.examples(rows))
         except RejectedError as error:
             return {"tokens": self.pad(self.inputs(rows)), "invalid_label": error}
-        tokens = dict((self.source.collator or self.collator())(examples))
-        if not self.labels_tokens or "labels" not in tokens:
-            return {"tokens": tokens}
-        return {"tokens": tokens, "labelled_tokens": self.count(tokens)}
+        values: dict[str, Any] = {"token_counts": self._counts(rows, examples, rest)}
+        values["tokens"] = tokens = dict(self.collate(examples))
+        if self.labels_tokens and "labels" in tokens:
+            passes = [dict(self.collate(rest[at : at + len(examples)])) for at in range(0, len(rest), len(examples))]
+            values["further_tokens"] = further = [(each, self.count(each)) for each in passes]
+            values["labelled_tokens"] = self.count(tokens) + sum(count for _, count in further)
+        return values
+
+    def pieces(self, examples: list[Example]) -> tuple[list[Example], list[Example]]:
+        """Returns the first piece of each example, and all other pieces."""
+        return examples, []
+
+    def _counts(self, rows: Rows, examples: list[Example], rest: list[Example]) -> dict[str, int] | None:
+        """Counts the tokens of a training minibatch that are kept and cut off, and the prompts that lose their end."""
+        if not getattr(rows, "training", False) or "input_ids" not in examples[0]:
+            return None
+        lengths = [length for each in examples for length in self.sequences(each)]
+        counts = {"first": sum(lengths), "further": sum(len(each["input_ids"]) for each in rest), "cut": 0, "ends": 0}
+        if max(lengths) >= self.limit and self.options["truncation"] and not rest:
+            whole = copy.copy(self)
+            whole.options = self.options | {"truncation": False, "padding": False, "max_length": None, "verbose": False}
+            with suppress(RejectedError):  # The user's labels may belong to the tokens that are kept.
+                uncut = whole.examples(rows)
+                counts["cut"] = sum(sum(self.sequences(each)) for each in uncut) - counts["first"]
+                counts["ends"] = sum(map(self.has_lost_end, examples, uncut))
+        return counts
+
+    def sequences(self, example: Example) -> list[int]:
+        """Returns the length of each text in an example."""
+        return [sum(example["attention_mask"]) if "attention_mask" in example else len(example["input_ids"])]
+
+    def has_lost_end(self, example: Example, uncut: Example) -> bool:
+        return False
+
+    def collate(self, examples: list[Example]) -> Mapping[str, Any]:
+        return (self.source.collator or self.collator())(examples)
 
     def count(self, tokens: Mapping[str, Any]) -> int:
         """Returns the number of labels over which the model's loss is a mean."""
@@ -105,11 +163,22 @@ class Task:
     def columns(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
         return self.predict(module, rows, briefly=briefly)
 
+    def made_up_inputs(self) -> list[dict[str, Tensor]]:
+        """Returns a few rows with tokens from the whole vocabulary, of which the last may have been added."""
+        size = self.config.get_text_config().vocab_size
+        size = min(size, len(self.tokenizer)) if hasattr(self.tokenizer, "__len__") else size
+        drawn = torch.randint(size, (3, 8), generator=torch.Generator().manual_seed(0))
+        rows = torch.cat([drawn, torch.arange(size - 8, size).clamp(min=0)[None]])
+        if self.config.is_encoder_decoder:  # Its classifiers read the end token, and need as many in each row.
+            rows[:, -1] = self.tokenizer.eos_token_id
+        names = ("input_ids", "decoder_input_ids") if self.config.is_encoder_decoder else ("input_ids",)
+        return [dict.fromkeys(names, row[None]) for row in rows]
+
     def padded_inputs(self, rows: Rows, examples: list[Example], **options: Any) -> dict[str, Tensor]:
         return {name: each.to(reading.device(rows)) for name, each in self.pad(examples, **options).items()}
 
     def with_token_labels(
-        self, examples: list[Example], labels: list[Any], read: Callable[[Any], int]
+        self, examples: list[Example], labels: list[Any], read: Callable[[Any], int], column: str
     ) -> list[Example]:
         """Adds labels that the user has aligned with the tokens."""
         for example, own in zip(examples, labels, strict=True):
@@ -117,5 +186,5 @@ class Task:
                 expected = (
                     f"one for each of the text's {len(example['input_ids'])} tokens, or an array of words as text"
                 )
-                raise reading.invalid("labels", self.source.labels[0], own, expected)
+                raise reading.invalid("labels", column, own, expected)
         return [example | {"labels": list(map(read, own))} for example, own in zip(examples, labels, strict=True)]

@@ -16,12 +16,17 @@ final class OwnMetrics {
     /** As {@code notes.py} names it. */
     private static final String WAITING = "waiting_for_data";
 
+    private static final String CUT_TOKENS = "cut_tokens";
+    private static final String CUT_PROMPTS = "cut_prompts";
+
     private static final double WARM_UP_SECONDS = 10;
+    private static final double LARGE_CUT = 0.1;
 
     private final RunWarnings warnings;
     private double seconds;
     private double waitedSeconds;
     private boolean hasWarned;
+    private NamedMeans sinceStart = NamedMeans.NONE;
 
     OwnMetrics(RunWarnings warnings) {
         this.warnings = warnings;
@@ -35,22 +40,19 @@ final class OwnMetrics {
         return new EvaluationSums(0, 0, 0, Scores.of(found));
     }
 
-    private static Map<String, Double> notes(MeasuredRound round) {
-        return round.record().reports().stream()
-                .map(AgentReport::notes)
-                .reduce(NamedMeans.NONE, NamedMeans::plus)
-                .means();
+    private static NamedMeans notes(MeasuredRound round) {
+        return round.record().reports().stream().map(AgentReport::notes).reduce(NamedMeans.NONE, NamedMeans::plus);
     }
 
     /** Returns the share of a round's steps that went into waiting for their data. */
     static double waitingShare(MeasuredRound round) {
-        return notes(round).getOrDefault(WAITING, 0.0);
+        return notes(round).means().getOrDefault(WAITING, 0.0);
     }
 
-    /** Returns a logged round's values by their names in {@code metrics.csv}, and warns once if the steps mostly wait. */
+    /** Returns a logged round's values by their names in {@code metrics.csv}, and warns once if the steps mostly wait or texts are cut. */
     Map<String, Double> completed(MeasuredRound round) {
         Map<String, Double> values = new LinkedHashMap<>();
-        notes(round).forEach((name, value) -> values.put("train_" + name, value));
+        notes(round).means().forEach((name, value) -> values.put("train_" + name, value));
         round.validation().scores().own().means().forEach((name, value) -> values.put("validation_" + name, value));
         seconds += round.roundSeconds();
         waitedSeconds += round.roundSeconds() * waitingShare(round);
@@ -61,6 +63,24 @@ final class OwnMetrics {
                     "The steps wait for prepare %.0f %% of their time. Each further core in spark.task.cpus adds a process that prepares minibatches",
                     100 * waitedSeconds / seconds));
         }
+        sinceStart = sinceStart.plus(notes(round));
+        warnOf(
+                CUT_TOKENS,
+                LARGE_CUT,
+                "Texts are cut off at max_length or the model's limit",
+                "of the tokens so far. Raise max_length; a causal language model also takes packing_strategy='bfd_split' with packing");
+        warnOf(
+                CUT_PROMPTS,
+                0,
+                "Prompts lose their end at max_length or the model's limit",
+                "of the rows so far. Raise max_length, or keep their ends with the tokenizer's truncation_side='left' and no SFTConfig");
         return values;
+    }
+
+    private void warnOf(String name, double limit, String problem, String rest) {
+        double share = sinceStart.means().getOrDefault(name, 0.0);
+        if (share > limit && !warnings.has(problem)) {
+            warnings.addUnlessNested(String.format(Locale.ROOT, "%s: %.1f %% %s", problem, 100 * share, rest));
+        }
     }
 }

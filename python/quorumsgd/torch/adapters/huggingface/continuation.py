@@ -1,0 +1,143 @@
+"""Reads the prompts of a causal language model, and continues them."""
+
+from collections import defaultdict
+from collections.abc import Mapping
+from contextlib import suppress
+from typing import Any
+
+from torch import Tensor
+
+from quorumsgd.torch import since
+from quorumsgd.torch.adapters.huggingface import chat, generation, reading
+from quorumsgd.torch.adapters.huggingface.language import Language
+from quorumsgd.torch.adapters.huggingface.task import ENDLESS, Example, Source
+from quorumsgd.torch.rows import Rows
+
+# One string or a pair of them, token ids, or a conversation.
+Text = tuple[str, ...] | list[int] | chat.Conversation
+
+# What a table without the column "text" may have instead, with the column of its labels. These are the names of trl.
+_USUAL_COLUMNS = {"input_ids": "labels", "messages": None, "conversations": None, "prompt": "completion"}
+
+
+class Continuation(Language):
+    """All of the task that `transform` needs."""
+
+    shifts_labels = True
+
+    def __init__(self, source: Source, config: Any) -> None:
+        super().__init__(source, config)
+        self.is_released = source.run.behaviour < since.SFT_TRAINER
+        self.template = chat.Template(self.tokenizer, source.args.chat_template)
+
+    def _text_column(self, rows: Rows) -> str:
+        name = self.source.inputs[0]
+        return next((each for each in (name, *_USUAL_COLUMNS) if each in rows), name) if name == "text" else name
+
+    def label_column(self, rows: Rows) -> str | None:
+        usual = _USUAL_COLUMNS.get(self._text_column(rows))
+        is_open = list(self.source.labels) == ["label"] and "label" not in rows and not self.is_released
+        return usual if is_open and usual in rows else super().label_column(rows)
+
+    def texts(self, rows: Rows) -> list[Text]:
+        if len(self.source.inputs) > 1:
+            return list(zip(*(reading.texts(rows, name) for name in self.source.inputs), strict=True))
+        name = self._text_column(rows)
+        values = reading.inputs(rows, name)
+        values = reading.values(rows, name) if any(isinstance(each, Tensor) for each in values) else values
+        return [self._text(rows, row, name, value) for row, value in enumerate(values)]
+
+    def _text(self, rows: Rows, row: int, name: str, value: Any) -> Text:
+        if isinstance(value, str) or (value is None and not (self.source.run.shapes or {}).get(name)):
+            return (value or "",)
+        if not isinstance(value, list | None):
+            raise reading.invalid("text", name, value, "a string, a conversation or an array of token ids")
+        if value and isinstance(value[0], Mapping):
+            further = (rows.get(each) for each in ("tools", "chat_template_kwargs"))
+            return chat.Conversation.of(
+                value, name, *(each[row] if isinstance(each, list) else None for each in further)
+            )
+        size = getattr(self.config.get_text_config(), "vocab_size", 0) or len(self.tokenizer)
+        for each in value or ():
+            if type(each) is not int or not 0 <= each < size:
+                raise reading.invalid("token", name, each, f"an id from 0 to {size - 1}, or a role with a content")
+        return unpadded(rows, row, value or [])
+
+    def inputs(self, rows: Rows) -> list[Example]:
+        texts = self.texts(rows)
+        if strings := [each for each in texts if isinstance(each, tuple)]:
+            return list(map(self._begun, self.encode(*map(list, zip(*strings, strict=True)))))
+        return [{"input_ids": self.prompt(each, self.limit)} for each in texts]
+
+    def _begun(self, example: Example) -> Example:
+        """Gives an empty text one token, without which the model cannot run."""
+        if example["input_ids"]:
+            return example
+        start = self.tokenizer.pad_token_id if self.tokenizer.bos_token_id is None else self.tokenizer.bos_token_id
+        return {name: [0] for name in example} | {"input_ids": [start], "attention_mask": [1]}
+
+    def prompt(self, text: Text, room: int | None = None) -> list[int]:
+        """Returns the tokens that generation starts from."""
+        if isinstance(text, tuple):
+            options: dict[str, Any] = {"padding": False, "verbose": False, "truncation": bool(room), "max_length": room}
+            start = self.tokenizer.bos_token
+            if start and text[0].startswith(start) and not self.is_released:
+                options["add_special_tokens"] = False
+            tokens = self.encode(*([each] for each in text), **options)[0]["input_ids"]
+        elif isinstance(text, list):
+            tokens = self.last(text, room) if self.tokenizer.truncation_side == "left" else text[:room]
+        else:
+            tokens = self.last(self.template.prompt(text.unanswered()), room)
+        return list(self._begun({"input_ids": tokens})["input_ids"])
+
+    def last(self, tokens: list[int], room: int | None) -> list[int]:
+        """Cuts off the beginning, except for a start token."""
+        if room is None or len(tokens) <= room:
+            return tokens
+        kept = int(room > 1 and tokens[0] == self.tokenizer.bos_token_id)
+        return tokens[:kept] + tokens[len(tokens) - room + kept :]
+
+    def predict(self, module: Any, rows: Rows, *, briefly: bool) -> Any:
+        texts = self.texts(rows)
+        has_token_labels = self.source.labels and (self.source.run.shapes or {}).get(self.source.labels[0])
+        if has_token_labels and isinstance(texts[0], tuple):
+            return super().predict(module, rows, briefly=briefly)
+        stated, positions = module.generation_config, self.positions or ENDLESS
+        room, longest = min(self.limit, positions), min(self.limit, positions - 1)
+        short = room - min(stated.max_new_tokens or room, room // 2)
+        prompts = [self.prompt(each, longest) for each in texts]
+        for row, prompt in enumerate(prompts):
+            if len(prompt) == longest and not self.is_released:
+                prompts[row] = self.prompt(texts[row], short)
+        answers = self._answers(module, rows, dict(enumerate(prompts)), briefly=briefly)
+        # As in training, a shorter prompt gives way only if its answer does not fit.
+        cramped = {
+            row: self.prompt(texts[row], short)
+            for row, prompt in enumerate(prompts)
+            if len(prompt) > short and len(prompt) + len(answers[row]) == positions
+        }
+        answers |= self._answers(module, rows, cramped, briefly=briefly)
+        return [self.decode(module, answers[row], clean_up_tokenization_spaces=True) for row in range(rows.size)]
+
+    def _answers(
+        self, module: Any, rows: Rows, prompts: Mapping[int, list[int]], *, briefly: bool
+    ) -> dict[int, list[int]]:
+        """Returns each row's tokens before its end token. They do not depend on the room that its neighbours leave."""
+        by_room, stated, answers = defaultdict(list), module.generation_config, {}
+        for row, prompt in prompts.items():
+            wanted = 2 if briefly else stated.max_new_tokens or stated.max_length - len(prompt)
+            by_room[max(1, min(wanted, (self.positions or ENDLESS) - len(prompt)))].append(row)
+        for room, together in by_room.items():
+            options = {"padding_side": "left", "pad_to_multiple_of": None, "return_attention_mask": True}
+            tokens = self.padded_inputs(rows, [{"input_ids": prompts[each]} for each in together], **options)
+            generated = generation.generate(module, **tokens, max_new_tokens=room, max_length=None)
+            for row, new in zip(together, generated[:, tokens["input_ids"].shape[1] :].tolist(), strict=True):
+                answers[row] = generation.before_end(module, new)
+        return answers
+
+
+def unpadded(rows: Rows, row: int, values: list[Any]) -> list[Any]:
+    """Leaves out what a column attention_mask marks as padding."""
+    with suppress(AttributeError, TypeError, ValueError):
+        return [each for each, is_real in zip(values, rows.get("attention_mask")[row].tolist(), strict=True) if is_real]
+    return values

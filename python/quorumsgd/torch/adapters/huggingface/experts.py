@@ -1,0 +1,24 @@
+"""The loss that balances a mixture of experts."""
+
+from typing import Any
+
+from quorumsgd.torch.adapters.huggingface.arguments import OF_MODEL
+from quorumsgd.torch.rejection import RejectedError
+
+
+def has_router_logits(model: Any) -> bool:
+    """Returns whether the model computes that loss by itself, with which it cannot generate."""
+    return bool(getattr(model.config.get_text_config(), "output_router_logits", False))
+
+
+def balance(model: Any, weight: float | str | None) -> dict[str, bool]:
+    """Gives that loss the weight router_aux_loss_coef, and returns the arguments of forward that turn it on or off."""
+    config = model.config.get_text_config()
+    if weight is None or not hasattr(config, "output_router_logits"):
+        if weight and weight != OF_MODEL:
+            raise RejectedError("training argument router_aux_loss_coef", weight, "none for a model without experts")
+        return {}
+    for owner in () if weight == OF_MODEL else (config, *model.modules()):
+        if "router_aux_loss_coef" in vars(owner):
+            owner.router_aux_loss_coef = float(weight)
+    return {"output_router_logits": bool(getattr(config, "router_aux_loss_coef", 0))}

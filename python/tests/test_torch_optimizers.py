@@ -1,0 +1,135 @@
+"""Several optimisers, and optimisers that hold others, beside a plain loop."""
+
+import pytest
+import torch
+from one_agent import Agent
+from torch.optim import AdamW, Muon, Optimizer
+from torch.optim.lr_scheduler import CosineAnnealingLR, LambdaLR, ReduceLROnPlateau
+
+from quorumsgd.torch.optimizer import Stepper
+from quorumsgd.torch.rejection import RejectedError
+
+X = torch.randn(32, 4, generator=torch.Generator().manual_seed(0))
+Y = X[:, 0] * X[:, 1]
+COLUMNS = {"x": X.tolist(), "y": Y.tolist()}
+
+
+def functions(**more):
+    def model():
+        torch.manual_seed(0)
+        return torch.nn.Sequential(torch.nn.Linear(4, 8), torch.nn.Tanh(), torch.nn.Linear(8, 1))
+
+    def loss(module, rows):
+        return (module(rows["x"])[:, 0] - rows["y"]).square().mean()
+
+    return {"model": model, "loss": loss} | more
+
+
+def pair(module):
+    first, *others = module.parameters()
+    return [Muon([first], 0.05), AdamW(others, 0.02)]
+
+
+class Both(Optimizer):
+    def __init__(self, module):
+        self.inner = pair(module)
+        super().__init__([group for each in self.inner for group in each.param_groups], {})
+
+    def step(self):
+        for each in self.inner:
+            each.step()
+
+    def state_dict(self):
+        return {"inner": [each.state_dict() for each in self.inner]}
+
+    def load_state_dict(self, state):
+        for each, own in zip(self.inner, state["inner"], strict=True):
+            each.load_state_dict(own)
+
+
+class Deaf(Both):
+    def __init__(self, module):
+        super().__init__(module)
+        self.param_groups = [dict(group) for group in self.param_groups]
+
+
+class Forgetful(Both):
+    state_dict, load_state_dict = Optimizer.state_dict, Optimizer.load_state_dict
+
+
+def linear(optimizer, steps):
+    return LambdaLR(optimizer, lambda step: 1 - step / steps)
+
+
+def one_each(optimizers, steps):
+    muon, adamw = optimizers
+    return [linear(muon, steps), CosineAnnealingLR(adamw, steps)]
+
+
+def both_linear(optimizers, steps):
+    return [linear(each, steps) for each in optimizers]
+
+
+def plain_loop(schedulers):
+    parts = functions()
+    optimizers = pair(module := parts["model"]())
+    stepping = [*optimizers, *schedulers(optimizers, 12)]
+    for step in range(12):
+        rows = slice(step % 4 * 8, step % 4 * 8 + 8)
+        parts["loss"](module, {"x": X[rows], "y": Y[rows]}).backward()
+        for each in stepping:
+            each.step()
+        module.zero_grad()
+    return module
+
+
+@pytest.mark.parametrize(
+    ("optimizer", "scheduler", "plain"),
+    [(pair, one_each, one_each), (pair, linear, both_linear), (lambda module: Both(module), linear, both_linear)],
+)
+@pytest.mark.parametrize("restarts", [False, True])
+def test_muon_and_adamw_follow_their_schedules_also_after_a_restart(optimizer, scheduler, plain, restarts, monkeypatch):
+    agent = Agent(functions(optimizer=optimizer, scheduler=scheduler), COLUMNS)
+    building, step = agent.service.building, agent.service.updates.step
+
+    def restarted(*arguments):
+        state = building.stepper.save()
+        building.stepper = Stepper(agent.network, 12, 4)
+        building.stepper.load(state)
+        step(*arguments)
+
+    if restarts:
+        monkeypatch.setattr(agent.service.updates, "step", restarted)
+    agent.train(epochs=3)
+
+    torch.testing.assert_close(agent.module.state_dict(), plain_loop(plain).state_dict(), atol=1e-4, rtol=0)
+    assert agent.findings["warnings"] == []
+    assert not agent.findings["traits"]["projects"]
+
+
+@pytest.mark.parametrize(
+    ("kind", "scheduler", "behaviour", "warning"),
+    [
+        (Both, linear, 6, "Muon inside Both does not follow the rates of its param_groups with behaviour 6"),
+        (Deaf, None, 7, "Muon inside Deaf does not follow the rates of its param_groups, so"),
+        (Forgetful, linear, 7, "The state_dict of Forgetful leaves out the Muon inside it"),
+    ],
+)
+def test_a_wrapper_that_loses_something_is_named(kind, scheduler, behaviour, warning):
+    parts = functions(optimizer=lambda module: kind(module), scheduler=scheduler)
+
+    assert warning in Agent(parts, COLUMNS, behaviour).findings["warnings"][0]
+
+
+@pytest.mark.parametrize(
+    ("optimizer", "scheduler", "message"),
+    [
+        (lambda module: Deaf(module), linear, "Muon inside Deaf does not follow"),
+        (lambda module: [*pair(module), AdamW(module.parameters())], None, "several that share a parameter"),
+        (pair, lambda optimizers: list(map(ReduceLROnPlateau, optimizers)), "a list with ReduceLROnPlateau"),
+        (lambda module: [], None, "Invalid optimizer: list"),
+    ],
+)
+def test_what_cannot_follow_its_schedule_is_refused(optimizer, scheduler, message):
+    with pytest.raises(RejectedError, match=message):
+        Agent(functions(optimizer=optimizer, scheduler=scheduler), COLUMNS)

@@ -232,6 +232,23 @@ def test_a_change_that_the_folder_cannot_hold_is_refused(tmp_path):
     assert not (tmp_path / "tuned").exists()
 
 
+def test_adapters_alone_are_refused_beside_a_random_frozen_layer(tmp_path):
+    TASKS["masked"].model(tmp_path)  # It has no pooler.
+
+    def model(**more):
+        base = hf.BertForSequenceClassification.from_pretrained(tmp_path)
+        return peft.get_peft_model(base, peft.LoraConfig(task_type="SEQ_CLS", **more))
+
+    lacking, whole = (
+        from_transformers(m, plain_tokenizer()) for m in (model, lambda: model(modules_to_save=["pooler"]))
+    )
+    torch.manual_seed(1)
+
+    whole["adapter"].save_pretrained(whole["model"](), tmp_path / "whole", merge=False)
+    with pytest.raises(RejectedError, match=r"Invalid random parameter: .*pooler"):
+        lacking["adapter"].save_pretrained(lacking["model"](), tmp_path / "lacking", merge=False)
+
+
 # Other values than the defaults; the arguments that are only on or off are added below.
 HARMLESS = {
     "accelerator_config": {"even_batches": False, "use_seedable_sampler": False, "non_blocking": True},

@@ -43,6 +43,14 @@ def tokenizer(**options):
     return hf.PreTrainedTokenizerFast(tokenizer_object=core, **usual | options)
 
 
+def byte_tokenizer(**options):
+    """Its only merge joins a space and a w."""
+    pieces = [*sorted(tokenizers.pre_tokenizers.ByteLevel.alphabet()), "Ġw"]
+    core = tokenizers.Tokenizer(tokenizers.models.BPE({each: n for n, each in enumerate(pieces)}, [("Ġ", "w")]))
+    core.pre_tokenizer, core.decoder = tokenizers.pre_tokenizers.ByteLevel(False), tokenizers.decoders.ByteLevel()
+    return hf.PreTrainedTokenizerFast(tokenizer_object=core, bos_token="<s>", eos_token="</s>", **options)
+
+
 def llama(directory, lora=False, kind=hf.LlamaConfig, **options):
     torch.manual_seed(0)
     small = {"vocab_size": len(WORDS), "hidden_size": 32, "num_hidden_layers": 1, "num_attention_heads": 2}
@@ -89,6 +97,7 @@ MESSAGES = {"messages": [one + other for one, other in zip(PROMPTS, COMPLETIONS,
 PAIRS = {"prompt": PROMPTS, "completion": COMPLETIONS}
 TEXTS = [f"{one} {other}" for one, other in zip(prompted(ASKED), ANSWERS, strict=True)]
 IDS = tokenizer()(TEXTS).input_ids
+MASKS = [[0] * (len(each) - 3) + [1] * 3 for each in IDS]
 ASSISTANT = {"assistant_only_loss": True}
 
 
@@ -149,6 +158,8 @@ def by_sft_trainer(module, words, columns, args):
             False,
         ),
         ({"input_ids": IDS}, {"packing": True, "max_length": 32, "pad_to_multiple_of": 8}, False),
+        ({"text": ASKED, "input_ids": IDS, "completion_mask": MASKS}, {"completion_only_loss": True}, False),
+        ({"input_ids": IDS, "assistant_masks": MASKS}, {}, False),
         ({"input_ids": IDS, "labels": [[-100] * 3 + each[3:] for each in IDS]}, {"max_length": 9}, False),
     ],
 )
@@ -222,11 +233,8 @@ def test_by_default_the_turns_of_the_assistant_count_with_their_ends(template, c
     ],
 )
 def test_the_answers_are_found_in_real_templates_without_marks(family, end):
-    alphabet = sorted(tokenizers.pre_tokenizers.ByteLevel.alphabet())
-    core = tokenizers.Tokenizer(tokenizers.models.BPE({each: n for n, each in enumerate(alphabet)}, []))
-    core.pre_tokenizer, core.decoder = tokenizers.pre_tokenizers.ByteLevel(False), tokenizers.decoders.ByteLevel()
     text = (Path(trl.__file__).parent / "chat_templates" / f"{family}.jinja").read_text()
-    words = hf.PreTrainedTokenizerFast(tokenizer_object=core, bos_token="<s>", eos_token="</s>", chat_template=text)
+    words = byte_tokenizer(chat_template=text)
     words.add_tokens([end], special_tokens=True)
     template = chat.Template(words, None)
     said = turns(system="Be brief.", user="Say yes", assistant="yes", user_="Say yes or no", assistant_="no")
@@ -238,6 +246,77 @@ def test_the_answers_are_found_in_real_templates_without_marks(family, end):
     assert template.end_token == words.convert_tokens_to_ids(end)
     assert re.fullmatch(rf"\s*yes{re.escape(end)}\s*", first)
     assert re.fullmatch(rf"(<think>\s*</think>)?\s*no{re.escape(end)}\s*(</s>)?", last)
+
+
+@pytest.mark.parametrize(
+    ("family", "ends"),
+    [
+        ("qwen3_5_think", ["<|im_end|>"] * 2),
+        ("olmo3_instruct", ["<|im_end|>", "</s>"]),
+        ("gptoss", ["<|end|>", "<|return|>"]),
+    ],
+)
+def test_a_greeting_counts_with_its_own_end(family, ends):
+    words = byte_tokenizer(chat_template=(Path(trl.__file__).parent / "chat_templates" / f"{family}.jinja").read_text())
+    words.add_tokens(ends, special_tokens=True)
+    said = turns(system="Be brief.", assistant="Hello", user="Say no", assistant_="no")
+
+    tokens, is_own = chat.Template(words, None).answered(chat.Conversation.of(said, "messages"))
+
+    learnt = words.decode(list(itertools.compress(tokens, is_own)))
+    assert f"Hello{ends[0]}" in learnt
+    assert f"no{ends[1]}" in learnt
+    assert "Say" not in learnt
+
+
+def test_with_an_sft_config_a_token_may_span_prompt_and_completion(tmp_path):
+    model, args = llama(tmp_path, vocab_size=260), sft_config(tmp_path)
+    columns = {"prompt": [f"{each}: " for each in ASKED], "completion": ANSWERS}
+    agent = Agent(from_transformers(model, byte_tokenizer(), args=args), columns)
+
+    agent.train()
+
+    require_same(agent.module, by_sft_trainer(model(), byte_tokenizer(), columns, args), model())
+
+
+@pytest.mark.parametrize(
+    ("keywords", "behaviour", "prompts"),
+    [
+        ({"max_length": 16, "max_new_tokens": 1}, 7, [range(14)]),
+        ({"max_length": 16, "max_new_tokens": 1, "truncation_mode": "keep_end"}, 7, [range(8, 22)]),
+        ({"max_length": 16}, 7, [range(13), range(7)]),
+        ({}, 7, [range(22), range(15)]),
+        ({}, 6, [range(22)]),
+    ],
+)
+def test_a_prompt_gives_way_only_to_an_answer_that_needs_the_room(keywords, behaviour, prompts, tmp_path, monkeypatch):
+    parts = from_transformers(llama(tmp_path), tokenizer(), **keywords)
+    agent, seen = Agent(parts, {"text": ASKED, "label": ANSWERS}, behaviour), []
+    generate = agent.module.generate
+
+    def endless(input_ids, max_new_tokens, **options):
+        seen.append(tokenizer().decode(input_ids[0, 1:]))
+        return generate(input_ids, max_new_tokens=max_new_tokens, min_new_tokens=max_new_tokens, **options)
+
+    monkeypatch.setattr(agent.module, "generate", endless)
+    agent.transform({"text": [" ".join(f"w{each}" for each in range(22))]})
+
+    assert seen == [" ".join(f"w{each}" for each in numbers) for numbers in prompts]
+
+
+def test_each_of_several_optimisers_gets_the_schedule_of_the_arguments(tmp_path):
+    def optimizer(module):
+        first, *others = module.parameters()
+        return [torch.optim.SGD([first], 0.1), torch.optim.AdamW(others, 0.01)]
+
+    schedule = {"lr_scheduler_type": "polynomial", "lr_scheduler_kwargs": {"lr_end": 0.001}}
+    parts = from_transformers(llama(tmp_path), tokenizer(), **schedule)
+    agent = Agent(parts | {"optimizer": optimizer}, MESSAGES)
+
+    agent.train()
+
+    rates = [each["lr"] for each in agent.service.building.stepper.optimizer.param_groups]
+    assert rates == pytest.approx([0.001 + 0.099 / 12, 0.001 + 0.009 / 12])
 
 
 def test_the_template_gets_the_tools_and_arguments_of_its_row(tmp_path):
@@ -324,9 +403,10 @@ def test_pieces_that_an_own_loss_does_not_read_count_as_cut_off(tmp_path):
 
 def test_padded_token_ids_lose_their_padding(tmp_path):
     padded = dict(tokenizer()(TEXTS, padding=True))
-    agents = [Agent(from_transformers(llama(tmp_path), tokenizer()), each) for each in (padded, {"input_ids": IDS})]
+    stacked = Agent(from_transformers(llama(tmp_path), tokenizer(), collator=hf.default_data_collator), padded)
+    plain = Agent(from_transformers(llama(tmp_path), tokenizer()), {"input_ids": IDS})
 
-    assert agents[0].train(epochs=1) == agents[1].train(epochs=1)
+    assert stacked.train(epochs=1) == plain.train(epochs=1)
 
 
 def test_a_long_prompt_gets_its_whole_answer(tmp_path):
@@ -431,6 +511,9 @@ def test_every_argument_of_sft_config_is_known():
         ({"prompt": PROMPTS[:2], "completion": ["w1", None]}, {}, "completion in column completion: null (expected"),
         ({"input_ids": [[2, 48]]}, {}, "token in column input_ids: 48 (expected an id from 0 to 47"),
         ({"input_ids": [[2, 9]], "labels": [[9]]}, {}, "(expected one for each of the row's 2 tokens)"),
+        ({"input_ids": [[2, 9, 2, 9]], "seq_lengths": [[2, 2]]}, {}, "(expected one text in each row; packing=True"),
+        ({"input_ids": [[2, 9, 2]], "position_ids": [[0, 1, 0]]}, {}, "(expected one text in each row; packing=True"),
+        (MESSAGES | {"label": ASKED}, {}, "(expected label=None, because the conversation has its answer)"),
         (MESSAGES, {"chat_template": None}, "chat template of the tokenizer: none (expected one for the conversations"),
         (MESSAGES, {"chat_template": "{{ raise_exception('No system role') }}"}, "template accepts: No system role)"),
     ],

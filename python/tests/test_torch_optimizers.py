@@ -2,7 +2,7 @@
 
 import pytest
 import torch
-from one_agent import Agent
+from one_agent import GRADIENT, POSITION, Agent
 from torch.optim import AdamW, Muon, Optimizer
 from torch.optim.lr_scheduler import CosineAnnealingLR, LambdaLR, ReduceLROnPlateau
 
@@ -133,3 +133,18 @@ def test_a_wrapper_that_loses_something_is_named(kind, scheduler, behaviour, war
 def test_what_cannot_follow_its_schedule_is_refused(optimizer, scheduler, message):
     with pytest.raises(RejectedError, match=message):
         Agent(functions(optimizer=optimizer, scheduler=scheduler), COLUMNS)
+
+
+def test_one_adamw_in_two_parts_has_the_same_coupled_momentum():
+    results = []
+    for optimizer in (lambda m: AdamW(m.parameters()), lambda m: [AdamW(m[0].parameters()), AdamW(m[2].parameters())]):
+        agent = Agent(functions(optimizer=optimizer), COLUMNS)
+        updates = agent.service.updates
+        for has_momentum in (True, False, True):
+            agent.train(epochs=1)
+            updates.step(POSITION, GRADIENT, 0.01, has_momentum)
+            agent.service.vectors.scale(POSITION, 0.9)
+            updates.couple_momentum(POSITION)
+        results.append((agent.findings["traits"]["momentumGain"], agent.service.vectors.values(POSITION).tolist()))
+
+    assert results[0] == results[1]

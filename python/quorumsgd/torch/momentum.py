@@ -8,6 +8,8 @@ import torch
 from torch import Tensor
 from torch.optim import SGD, Adadelta, Adagrad, Adam, Adamax, AdamW, NAdam, Optimizer, RAdam, RMSprop
 
+from quorumsgd.torch.nested_optimizers import Several, members
+
 _PULL = 0.75
 _WITH_BETAS = (Adam, AdamW, Adamax, NAdam, RAdam)
 _WITH_VELOCITY = (SGD, RMSprop)
@@ -15,6 +17,9 @@ _WITH_VELOCITY = (SGD, RMSprop)
 
 def momentum_gain(optimizer: Optimizer) -> float | None:
     """Returns the factor by which its momentum lengthens its steps, or None if `without_momentum` does not know it."""
+    if isinstance(optimizer, Several):
+        gains = set(map(momentum_gain, optimizer))
+        return gains.pop() if len(gains) == 1 else None
     if isinstance(optimizer, _WITH_VELOCITY):
         group = max(optimizer.param_groups, key=lambda each: each["momentum"])
         momentum, dampening = float(group["momentum"]), float(group.get("dampening", 0))
@@ -25,16 +30,25 @@ def momentum_gain(optimizer: Optimizer) -> float | None:
 @contextmanager
 def without_momentum(optimizer: Optimizer) -> Iterator[None]:
     """Lasts for one step, because a scheduler may set the momentum too."""
-    key = "betas" if isinstance(optimizer, _WITH_BETAS) else "momentum"
-    groups = optimizer.param_groups if isinstance(optimizer, _WITH_BETAS + _WITH_VELOCITY) else []
-    own = [group[key] for group in groups]
-    for group, value in zip(groups, own, strict=True):
+    own = [
+        (group, key, group[key])
+        for each in members(optimizer)
+        if isinstance(each, _WITH_BETAS + _WITH_VELOCITY)
+        for key in ["betas" if isinstance(each, _WITH_BETAS) else "momentum"]
+        for group in each.param_groups
+    ]
+    for group, key, value in own:
         group[key] = (0 * value[0], value[1]) if key == "betas" else 0 * value
     try:
         yield
     finally:
-        for group, value in zip(groups, own, strict=True):
+        for group, key, value in own:
             group[key] = value
+
+
+def _has_known_momentum(optimizer: Optimizer) -> bool:
+    has_velocity = isinstance(optimizer, SGD) and any(group["momentum"] for group in optimizer.param_groups)
+    return has_velocity or isinstance(optimizer, Adam | AdamW | NAdam)
 
 
 class CommonMomentum:
@@ -52,8 +66,7 @@ class CommonMomentum:
     def of(cls, optimizer: Optimizer) -> "CommonMomentum | None":
         """Begins at the current parameters. Returns None unless the optimiser has a momentum of a known kind."""
         groups = optimizer.param_groups
-        has_velocity = isinstance(optimizer, SGD) and any(group["momentum"] for group in groups)
-        if not has_velocity and not isinstance(optimizer, Adam | AdamW | NAdam):
+        if not all(map(_has_known_momentum, members(optimizer))):
             return None
         starts = [
             {index: each.detach().clone() for index, each in enumerate(group["params"]) if each.requires_grad}
@@ -68,13 +81,14 @@ class CommonMomentum:
     @torch.no_grad()
     def pull(self, optimizer: Optimizer) -> None:
         """Takes an optimiser whose parameters have just been exchanged."""
-        for group, starts, rate_sum in zip(optimizer.param_groups, self.starts, self.rate_sums, strict=True):
+        groups = [(each, group) for each in members(optimizer) for group in each.param_groups]
+        for (owner, group), starts, rate_sum in zip(groups, self.starts, self.rate_sums, strict=True):
             for index, start in starts.items():
                 parameter = group["params"][index]
-                state = optimizer.state.get(parameter)
+                state = owner.state.get(parameter)
                 if state and rate_sum > 0:
                     step = start.to(parameter.device).sub_(parameter).div_(rate_sum)
-                    if isinstance(optimizer, AdamW) or group.get("decoupled_weight_decay"):
+                    if isinstance(owner, AdamW) or group.get("decoupled_weight_decay"):
                         step.sub_(parameter, alpha=group["weight_decay"])
                     _pull_state(state, group, step)
                 start.copy_(parameter)

@@ -19,7 +19,8 @@ class Several(Optimizer):
         parameters = [id(each) for member in members for group in member.param_groups for each in group["params"]]
         if len(set(parameters)) < len(parameters):
             raise RejectedError("optimizer", "several that share a parameter", "each parameter in at most one of them")
-        super().__init__([{"params": []}], {})
+        shared = {name: each for name, each in members[0].defaults.items() if all(name in m.defaults for m in members)}
+        super().__init__([{"params": []}], shared)
         self._gather()
 
     def __iter__(self) -> Iterator[Optimizer]:

@@ -25,6 +25,7 @@ from quorumsgd.torch.adapters.huggingface import (
 from quorumsgd.torch.adapters.huggingface.as_given import AsGiven
 from quorumsgd.torch.adapters.huggingface.causal import CausalLanguage
 from quorumsgd.torch.adapters.huggingface.task import Collator, Source, Task
+from quorumsgd.torch.nested_optimizers import Several
 from quorumsgd.torch.notes import CUT_PROMPTS, CUT_TOKENS
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
@@ -117,11 +118,12 @@ def _training_keywords(given: Mapping[str, Any], of_tokenizer: set[str]) -> dict
     return arguments.honoured(given)
 
 
-def _with_special_tokens(processor: Any, args: arguments.Arguments, options: Mapping[str, Any]) -> Any:
+def _configured(processor: Any, args: arguments.Arguments, options: Mapping[str, Any]) -> Any:
     """Leaves the user's tokenizer as it is."""
     stated = {name: token for name in ("eos_token", "pad_token") if (token := getattr(args, name))}
+    side = {"keep_start": "right", "keep_end": "left", None: None}[args.truncation_mode]
     has_no_padding = getattr(processor, "pad_token", "") is None
-    if not hasattr(processor, "pad") or not (stated or has_no_padding or "padding_side" in options):
+    if not hasattr(processor, "pad") or not (stated or side or has_no_padding or "padding_side" in options):
         return processor
     processor = copy.deepcopy(processor)
     for name, token in stated.items():
@@ -130,6 +132,7 @@ def _with_special_tokens(processor: Any, args: arguments.Arguments, options: Map
         setattr(processor, name, token)
     processor.pad_token = processor.pad_token or processor.eos_token or processor.unk_token  # GPT-2 has none.
     processor.padding_side = options.get("padding_side") or processor.padding_side
+    processor.truncation_side = side or processor.truncation_side
     return processor
 
 
@@ -159,7 +162,7 @@ class HuggingFaceAdapter(Adapter):
         self._args = arguments.Arguments(given | stated)
         options = options if "max_length" in options else self._args.tokenizer_options() | options
         inputs = [self._args.dataset_text_field] if inputs == ["text"] else inputs
-        processor = _with_special_tokens(processor, self._args, options)
+        processor = _configured(processor, self._args, options)
         self._source = Source(processor, inputs, labels, collator, options, self.run, self._args)
         self._precision = "bfloat16" if self._args.bf16 else "float16" if self._args.fp16 else "float32"
         self.label = labels[0] if labels and not self._is_released else None
@@ -300,6 +303,8 @@ class HuggingFaceAdapter(Adapter):
         return self._args.optimizer(module)
 
     def scheduler(self, optimizer: Any, steps: int) -> Any:
+        if isinstance(optimizer, Several) and self._args.lr_scheduler_type != "reduce_lr_on_plateau":
+            return [self._args.scheduler(each, steps) for each in optimizer]
         return self._args.scheduler(optimizer, steps)
 
     def packages(self) -> list[str]:
@@ -314,4 +319,4 @@ class HuggingFaceAdapter(Adapter):
         return module
 
     def save_pretrained(self, module: nn.Module, path: str, *, merge: bool) -> None:
-        saving.save(module, self._source.processor, path, self._task.made_up_inputs, merge=merge)
+        saving.save(module, self._source.processor, path, self._task.made_up_inputs, self._model, merge=merge)

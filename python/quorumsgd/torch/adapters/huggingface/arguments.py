@@ -14,6 +14,7 @@ import torch
 from torch import nn
 
 from quorumsgd.torch import since
+from quorumsgd.torch.adapters.base import current_run
 from quorumsgd.torch.rejection import RejectedError
 
 # With the defaults of Trainer. Where that is None, Quorum's own key decides.
@@ -150,12 +151,8 @@ def honoured(given: Mapping[str, Any]) -> dict[str, Any]:
         if name not in HONOURED and not _HARMLESS.fullmatch(name) and not is_off:
             advice = _ADVICE.get(name, "Quorum does not support it")
             raise RejectedError(f"training argument {name}", value, f"its default; {advice}")
-    accelerator = plain.get("accelerator_config") or {}
-    accelerator = accelerator if isinstance(accelerator, Mapping) else getattr(accelerator, "__dict__", {})
-    if accelerator.get("split_batches"):
-        raise RejectedError("training argument split_batches", True, "False; the batch size is that of one agent")
-    if steps := (accelerator.get("gradient_accumulation_kwargs") or {}).get("num_steps"):
-        raise RejectedError("training argument num_steps in accelerator_config", steps, "gradient_accumulation_steps")
+    if current_run().behaviour >= since.SFT_TRAINER:
+        _require_same_batches(plain.get("accelerator_config") or {})
     for name, choices in _CHOICES.items():
         if plain.get(name) not in (None, *choices) and (name != "packing_strategy" or plain.get("packing", True)):
             raise RejectedError(f"training argument {name}", plain[name], " or ".join(choices))
@@ -169,11 +166,23 @@ def honoured(given: Mapping[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in plain.items() if name in HONOURED}
 
 
+def _require_same_batches(accelerator: Any) -> None:
+    stated = accelerator if isinstance(accelerator, Mapping) else getattr(accelerator, "__dict__", {})
+    if stated.get("split_batches"):
+        raise RejectedError("training argument split_batches", True, "False; the batch size is that of one agent")
+    if steps := (stated.get("gradient_accumulation_kwargs") or {}).get("num_steps"):
+        raise RejectedError("training argument num_steps in accelerator_config", steps, "gradient_accumulation_steps")
+
+
 class Arguments(SimpleNamespace):
     """The honoured arguments as attributes."""
 
     def __init__(self, given: Mapping[str, Any]) -> None:
         super().__init__(**HONOURED | {"chat_template": None} | dict(given))
+
+    @property
+    def has_sft_config(self) -> bool:
+        return hasattr(self, "max_length")
 
     def tokenizer_options(self) -> dict[str, Any]:
         """Returns what an SFTConfig asks of the tokenizer."""

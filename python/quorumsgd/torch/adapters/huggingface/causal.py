@@ -5,7 +5,7 @@ from functools import partial
 from typing import Any
 
 from quorumsgd.torch.adapters.huggingface import chat, experts, generation, packing, reading
-from quorumsgd.torch.adapters.huggingface.continuation import Continuation, Text, unpadded
+from quorumsgd.torch.adapters.huggingface.continuation import Continuation, Text, marks, unpadded
 from quorumsgd.torch.adapters.huggingface.reading import IGNORED
 from quorumsgd.torch.adapters.huggingface.task import ENDLESS, Example, Source
 from quorumsgd.torch.rejection import RejectedError
@@ -15,6 +15,8 @@ from quorumsgd.torch.rows import Rows
 _PACKED_TOKENS = 1024
 # A prompt whose last so many tokens have stayed has kept its end.
 _END_TOKENS = 8
+# These collators need the padding that a column of token ids has lost.
+_STACKING = ("default_data_collator", "DefaultDataCollator")
 
 
 class CausalLanguage(Continuation):
@@ -41,6 +43,8 @@ class CausalLanguage(Continuation):
                 self._collator = None
         if self.is_released:
             return
+        if getattr(self._collator, "__name__", type(self._collator).__name__) in _STACKING:
+            self._collator = None
         # The loss that balances experts would count the padding of packed sequences.
         balances = self.forward_options.get("output_router_logits", experts.has_router_logits(head))
         self._packs = self._packs and not balances and packing.separates_rows(module, head.config)
@@ -62,6 +66,10 @@ class CausalLanguage(Continuation):
 
     def examples(self, rows: Rows) -> list[Example]:
         texts, column = self.texts(rows), self.label_column(rows)
+        if isinstance(texts[0], tuple) and "input_ids" in rows and "labels" in rows and column is None:
+            self.warn("The columns input_ids and labels are not learnt. For that, pass text='input_ids'")
+        if column is None and isinstance(texts[0], list) and (masks := self._mask_columns(rows)):
+            return [self._masked(rows, row, masks, each) for row, each in enumerate(texts) if isinstance(each, list)]
         if column is None:
             is_as_released = self.is_released and isinstance(texts[0], tuple)
             return self._unended(rows) if is_as_released else list(map(self._whole, texts))
@@ -70,6 +78,23 @@ class CausalLanguage(Continuation):
             return self.with_token_labels(self.inputs(rows), given, partial(self.token, column), column)
         self.require_mlm(None)
         return [self._labelled(rows, row, column, *pair) for row, pair in enumerate(zip(texts, given, strict=True))]
+
+    def _mask_columns(self, rows: Rows) -> list[str]:
+        names = ["assistant_masks", *["completion_mask"] * (self._args.completion_only_loss is not False)]
+        return [each for each in names if each in rows]
+
+    def _masked(self, rows: Rows, row: int, columns: list[str], tokens: list[int]) -> Example:
+        labels = tokens
+        for name in columns:
+            if len(mask := marks(rows, row, name) or []) != len(tokens):
+                raise reading.invalid("mask", name, mask, f"a 0 or 1 for each of the row's {len(tokens)} tokens")
+            labels = [each if is_on else IGNORED for each, is_on in zip(labels, mask, strict=True)]
+        return self._aligned(tokens, labels)
+
+    def _aligned(self, tokens: list[int], labels: list[int]) -> Example:
+        self.require_mlm(None)
+        kept = slice(None) if self._splits_texts else self._cut()
+        return _example(self.prompt(tokens)[kept], labels[kept] or [IGNORED])
 
     def _unended(self, rows: Rows) -> list[Example]:
         examples = self.inputs(rows)
@@ -100,19 +125,25 @@ class CausalLanguage(Continuation):
             if label == [] or not isinstance(label, str | list):
                 expected = "the assistant's text or turns; with label=None, the conversation itself is learnt"
                 raise reading.invalid("completion", column, label, expected)
+            if column == "label" and text.turns[-1]["role"] == chat.ASSISTANT:
+                raise reading.invalid("label", column, label, "label=None, because the conversation has its answer")
             answers = [{"role": chat.ASSISTANT, "content": label}] if isinstance(label, str) else rows.get(column)[row]
             return self._answered(text, chat.turns(answers, column))
         if isinstance(text, list) and isinstance(label, list):
             labels = [self.token(column, each) for each in unpadded(rows, row, label)]
             if len(labels) != len(text):
                 raise reading.invalid("labels", column, label, f"one for each of the row's {len(text)} tokens")
-            kept = slice(None) if self._splits_texts else self._cut()
-            return _example(self.prompt(text)[kept], labels[kept] or [IGNORED])
+            return self._aligned(text, labels)
         if not isinstance(label, str):
             expected = "the text that completes the prompt; with label=None, the texts themselves are learnt"
             raise reading.invalid("label", column, label, expected)
         prompt = self.prompt(text)
-        answer = self._ended(self.tokenizer(label, add_special_tokens=False, verbose=False)["input_ids"])
+        if self._args.has_sft_config and isinstance(text, tuple) and len(text) == 1:  # A token may span both.
+            joined = self._ended(self.prompt((text[0] + label,)))
+            prompt = prompt[: chat.common_length(prompt, joined)]
+            answer = joined[len(prompt) :]
+        else:
+            answer = self._ended(self.tokenizer(label, add_special_tokens=False, verbose=False)["input_ids"])
         of_prompt = prompt if self._args.completion_only_loss is False else [IGNORED] * len(prompt)
         return self._fitted(prompt + answer, of_prompt + answer, len(prompt), text)
 
@@ -141,8 +172,7 @@ class CausalLanguage(Continuation):
         """Returns the tokens that stay."""
         if not self.options["truncation"]:
             return slice(None)
-        keeps_end = (self._args.truncation_mode or self.tokenizer.truncation_side) in ("keep_end", "left")
-        return slice(-self.limit, None) if keeps_end else slice(self.limit)
+        return slice(-self.limit, None) if self.tokenizer.truncation_side == "left" else slice(self.limit)
 
     def _fitted(self, tokens: list[int], labels: list[int], begin: int, prompt: Text | None) -> Example:
         """Cuts a prompt and the answer that begins after it. If both are long, each keeps half of the room."""

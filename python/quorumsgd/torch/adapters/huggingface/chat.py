@@ -72,7 +72,7 @@ def _parsed(value: Any, column: str) -> Any:
         raise reading.invalid("text", column, value, "JSON") from None
 
 
-def _common_length(one: Sequence[Any], other: Sequence[Any]) -> int:
+def common_length(one: Sequence[Any], other: Sequence[Any]) -> int:
     return len(os.path.commonprefix([one, other]))  # type: ignore[list-item, arg-type, unused-ignore]
 
 
@@ -102,41 +102,51 @@ class Template:
         for index, turn in enumerate(conversation.turns):
             if turn["role"] == ASSISTANT:
                 places = self._span(conversation, index, text)
-                begin, end = (_common_length(self._tokens(text[:place]), tokens) for place in places)
+                begin, end = (common_length(self._tokens(text[:place]), tokens) for place in places)
                 is_own[begin:end] = [True] * (end - begin)
         return tokens, is_own
 
     def prompt_length(self, prompt: Conversation, tokens: list[int]) -> int:
         """Returns how many tokens of a conversation belong to its first turns."""
         text = self._render(prompt, chat_template=self._for_training, add_generation_prompt=True)
-        return _common_length(self._tokens(text), tokens)
+        return common_length(self._tokens(text), tokens)
 
     @cached_property
     def end_token(self) -> int | None:
         """The first added token after an answer."""
         with suppress(RejectedError):
             asked = [{"role": "user", "content": "?"}, {"role": ASSISTANT, "content": _PLACEHOLDER}]
-            closing = self._render(Conversation("", asked, {})).rpartition(_PLACEHOLDER)[2]
-            added = set(self._tokenizer.get_added_vocab().values())
-            return next((each for each in self._tokens(closing) if each in added and not self._is_blank(each)), None)
+            return self._first_added(self._render(Conversation("", asked, {})).rpartition(_PLACEHOLDER)[2])
         return None
 
     def _span(self, conversation: Conversation, index: int, text: str) -> tuple[int, int]:
         """Returns where one of the assistant's turns begins and ends in the text of the whole conversation."""
         before, after = conversation.turns[:index], conversation.turns[index + 1 :]
-        asked = self._render(conversation.with_turns(before), add_generation_prompt=True) if before else None
-        answered = self._render(conversation.with_turns(conversation.turns[: index + 1]))
-        if asked is not None and text.startswith(asked) and text.startswith(answered):
-            return len(asked), len(answered)
+        asked = self._beginning(text, conversation.with_turns(before), add_generation_prompt=True)
+        answered = self._beginning(text, conversation.with_turns(conversation.turns[: index + 1]))
+        if asked and answered:
+            return asked, answered
         # Some templates write a turn differently once others follow it. Another answer then shows where this one is.
         other = self._render(conversation.with_turns([*before, {"role": ASSISTANT, "content": _PLACEHOLDER}, *after]))
-        begin = len(asked) if asked is not None and text.startswith(asked) else _common_length(text, other)
-        if text.startswith(answered):
-            return begin, len(answered)
-        end = len(text) - _common_length(text[begin:][::-1], other[::-1])
-        mark = "" if self.end_token is None else self._tokenizer.convert_ids_to_tokens(self.end_token)
-        closing = re.compile(rf"\s*{re.escape(mark)}\s*").match(text, end)
+        begin = asked or common_length(text, other)
+        if answered:
+            return begin, answered
+        end = len(text) - common_length(text[begin:][::-1], other[::-1])
+        mark = self._first_added(text[end:])
+        ending = "" if mark is None else self._tokenizer.convert_ids_to_tokens(mark)
+        closing = re.compile(rf"\s*{re.escape(ending)}\s*").match(text, end)
         return begin, closing.end() if closing else end
+
+    def _beginning(self, text: str, first: Conversation, **options: Any) -> int:
+        """Returns the length of some first turns, or 0 if the template writes them differently alone, or not at all."""
+        with suppress(RejectedError):
+            alone = self._render(first, **options) if first.turns else ""
+            return len(alone) if text.startswith(alone) else 0
+        return 0
+
+    def _first_added(self, text: str) -> int | None:
+        added = self._tokenizer.added_tokens_decoder
+        return next((each for each in self._tokens(text) if each in added and not self._is_blank(each)), None)
 
     def _with_ends(self, tokens: list[int], marks: list[int]) -> list[bool]:
         """Adds the ends of turns that the template has left outside its marks."""

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Mapping
-from contextlib import suppress
+from itertools import compress
 from typing import Any
 
 from torch import Tensor
@@ -32,7 +32,8 @@ class Continuation(Language):
 
     def _text_column(self, rows: Rows) -> str:
         name = self.source.inputs[0]
-        return next((each for each in (name, *_USUAL_COLUMNS) if each in rows), name) if name == "text" else name
+        names = ["input_ids"] * self.source.args.has_sft_config + [name, *_USUAL_COLUMNS]
+        return next((each for each in names if each in rows), name) if name == "text" else name
 
     def label_column(self, rows: Rows) -> str | None:
         usual = _USUAL_COLUMNS.get(self._text_column(rows))
@@ -61,6 +62,8 @@ class Continuation(Language):
         for each in value or ():
             if type(each) is not int or not 0 <= each < size:
                 raise reading.invalid("token", name, each, f"an id from 0 to {size - 1}, or a role with a content")
+        if 0 in (marks(rows, row, "position_ids") or [])[1:] or len(marks(rows, row, "seq_lengths") or ()) > 1:
+            raise reading.invalid("packed row", name, value, "one text in each row; packing=True packs them")
         return unpadded(rows, row, value or [])
 
     def inputs(self, rows: Rows) -> list[Example]:
@@ -102,21 +105,21 @@ class Continuation(Language):
         has_token_labels = self.source.labels and (self.source.run.shapes or {}).get(self.source.labels[0])
         if has_token_labels and isinstance(texts[0], tuple):
             return super().predict(module, rows, briefly=briefly)
-        stated, positions = module.generation_config, self.positions or ENDLESS
+        positions = self.positions or ENDLESS
         room, longest = min(self.limit, positions), min(self.limit, positions - 1)
-        short = room - min(stated.max_new_tokens or room, room // 2)
-        prompts = [self.prompt(each, longest) for each in texts]
-        for row, prompt in enumerate(prompts):
-            if len(prompt) == longest and not self.is_released:
-                prompts[row] = self.prompt(texts[row], short)
-        answers = self._answers(module, rows, dict(enumerate(prompts)), briefly=briefly)
-        # As in training, a shorter prompt gives way only if its answer does not fit.
+        wanted = module.generation_config.max_new_tokens or room
+        prompts = {row: self.prompt(each, longest) for row, each in enumerate(texts)}
+        long = [] if self.is_released else [row for row, prompt in prompts.items() if len(prompt) == longest]
+        prompts |= {row: self.prompt(texts[row], room - min(wanted, room // 8)) for row in long}
+        answers = self._answers(module, rows, prompts, briefly=briefly)
+        # As in training, a prompt gives way to an answer that does not fit, down to half of the room.
+        short = room - min(wanted, room // 2)
         cramped = {
             row: self.prompt(texts[row], short)
-            for row, prompt in enumerate(prompts)
-            if len(prompt) > short and len(prompt) + len(answers[row]) == positions
+            for row, prompt in prompts.items()
+            if len(prompt) > short and len(prompt) + len(answers[row]) >= (room if row in long else positions)
         }
-        answers |= self._answers(module, rows, cramped, briefly=briefly)
+        answers |= {} if self.is_released else self._answers(module, rows, cramped, briefly=briefly)
         return [self.decode(module, answers[row], clean_up_tokenization_spaces=True) for row in range(rows.size)]
 
     def _answers(
@@ -136,8 +139,17 @@ class Continuation(Language):
         return answers
 
 
+def marks(rows: Rows, row: int, name: str) -> list[Any] | None:
+    """Returns a row's array in a column that may accompany token ids."""
+    found = rows.get(name)
+    found = None if found is None else found[row]
+    found = found.tolist() if isinstance(found, Tensor) else found
+    if not isinstance(found, list):
+        return None
+    return found if name == "attention_mask" else unpadded(rows, row, found)
+
+
 def unpadded(rows: Rows, row: int, values: list[Any]) -> list[Any]:
     """Leaves out what a column attention_mask marks as padding."""
-    with suppress(AttributeError, TypeError, ValueError):
-        return [each for each, is_real in zip(values, rows.get("attention_mask")[row].tolist(), strict=True) if is_real]
-    return values
+    mask = marks(rows, row, "attention_mask")
+    return list(compress(values, mask)) if mask and len(mask) == len(values) else values

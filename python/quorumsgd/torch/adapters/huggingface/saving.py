@@ -10,6 +10,7 @@ from typing import Any
 import torch
 from torch import Tensor, nn
 
+from quorumsgd.torch.adapters.base import uncompiled
 from quorumsgd.torch.adapters.huggingface import checkpoints
 from quorumsgd.torch.rejection import RejectedError
 
@@ -19,12 +20,12 @@ _TOLERANCE = 0.01
 Inputs = Callable[[], list[dict[str, Tensor]]]
 
 
-def save(module: Any, processor: Any, path: str, inputs: Inputs, *, merge: bool) -> None:
-    """Changes the module. `inputs` are those on which it is compared with the folder."""
+def save(module: Any, processor: Any, path: str, inputs: Inputs, model: Any, *, merge: bool) -> None:
+    """Changes the module, which `model` has built. `inputs` are those on which it is compared with the folder."""
     merges = merge and hasattr(module, "merge_and_unload")
     is_partial, expected = checkpoints.is_peft(module) and not merges, None
     if is_partial:
-        _require_only_adapters(module)
+        _require_only_adapters(module, model)
     else:
         if merges:  # 16 bits would round away most of what the adapters have learnt.
             checkpoints.compute_in_float32(module)
@@ -53,17 +54,22 @@ def save(module: Any, processor: Any, path: str, inputs: Inputs, *, merge: bool)
             target.rmdir()
 
 
-def _require_only_adapters(module: Any) -> None:
+def _require_only_adapters(module: Any, model: Any) -> None:
+    """All that the adapters leave out must come from the base: it is neither trained nor drawn at random."""
     from peft import get_peft_model_state_dict
 
     adapters = getattr(module, "peft_config", {})
     saved = {
         each.data_ptr() for name in adapters for each in get_peft_model_state_dict(module, adapter_name=name).values()
     }
+    with torch.random.fork_rng([]):
+        torch.manual_seed(0)
+        again = dict((model if isinstance(model, nn.Module) else uncompiled(model())).named_parameters())
     for name, each in module.named_parameters() if adapters else ():
-        if each.requires_grad and each.data_ptr() not in saved and not adapters.keys() & name.split("."):
+        is_left_out = each.data_ptr() not in saved and not {*adapters, "original_module"}.intersection(name.split("."))
+        if is_left_out and (each.requires_grad or not torch.equal(each, again.get(name, each))):
             expected = "modules_to_save to name it, or get_peft_model and merge=True, because adapters leave it out"
-            raise RejectedError("trained parameter for save_pretrained", name, expected)
+            raise RejectedError(f"{'trained' if each.requires_grad else 'random'} parameter", name, expected)
 
 
 def _merged(module: Any) -> Any:

@@ -3,6 +3,7 @@
 Each test calls a function of this file in a process of its own, which has a cluster.
 """
 
+import inspect
 import json
 import os
 import signal
@@ -64,6 +65,18 @@ def with_a_spare_executor(spark, directory):
         assert not long.done()
         (directory / "over").touch()
         assert not any(map(restarts, [*short, long.result()]))
+
+
+def killed_beside_a_busy_executor(spark, directory):
+    """One of four executors is taken for good, and one of the two with agents is killed. The fit waits for neither."""
+    endless = spark.range(0, 1, 1, 1).selectExpr("reflect('java.lang.Thread', 'sleep', 900000L + id)")
+    threading.Thread(target=endless.collect, daemon=True).start()
+    troubled.wait_for(spark.sparkContext.statusTracker().getActiveJobsIds)
+    expected = undisturbed(spark, directory)
+    for name in "abc":  # Each fit deals its agents out from another executor on.
+        hook = once(directory / name, 22, lambda: os.kill(digits.jvm(), signal.SIGKILL))
+        fitted = estimator(directory / name, hook, checkpoint_every_rounds=3).fit(table(spark))
+        assert (sha256(fitted), len(restarts(fitted))) == (expected, 1)
 
 
 def is_held_up(directory):
@@ -152,6 +165,7 @@ MIGRATING = LEAVING | {f"spark.storage.decommission{kind}.enabled": True for kin
         (decommissioned, MIGRATING),
         pytest.param(beside_another_job, {}, marks=pytest.mark.long),
         pytest.param(with_a_spare_executor, {"spark.locality.wait": 0, "executors": 4}, marks=pytest.mark.long),
+        pytest.param(killed_beside_a_busy_executor, {"spark.locality.wait": 0, "executors": 4}, marks=pytest.mark.long),
         pytest.param(cross_validated, {}, marks=pytest.mark.long),
         pytest.param(decommissioned, LEAVING, marks=pytest.mark.long),
         pytest.param(decommissioned, MIGRATING | {"spark.io.encryption.enabled": True}, marks=pytest.mark.long),
@@ -178,7 +192,7 @@ def test_a_checkpoint_is_given_up_only_without_progress(tmp_path):
 
 def play(scenario, settings, directory):
     """Returns the log."""
-    command = [sys.executable, __file__, scenario.__name__, directory, json.dumps(settings)]
+    command = [sys.executable, inspect.getfile(scenario), scenario.__name__, directory, json.dumps(settings)]
     ended = subprocess.run(command, check=False, capture_output=True, text=True, timeout=600)
     assert ended.returncode == 0, ended.stderr[-8000:]
     return ended.stderr

@@ -14,6 +14,7 @@ import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.engine.Supervisor;
@@ -27,7 +28,14 @@ final class Tasks {
 
     /** A problem is an answer, because Spark would repeat a task that fails. */
     @DefaultSerializer(JavaSerializer.class) // Kryo by itself cannot make lists that do not change
-    private record Answer<T>(@Nullable T result, List<String> problems) implements Serializable {}
+    private record Answer<T>(
+            @Nullable T result,
+            List<String> problems,
+            @Nullable LostObjectiveException hang) implements Serializable {
+        Answer(@Nullable T result, List<String> problems) {
+            this(result, problems, null);
+        }
+    }
 
     private Tasks() {}
 
@@ -94,6 +102,9 @@ final class Tasks {
             if (!answer.problems.isEmpty()) {
                 throw new InvalidInputException(answer.problems);
             }
+            if (answer.hang != null) {
+                throw answer.hang;
+            }
             results.add(Objects.requireNonNull(answer.result));
         }
         return results;
@@ -122,6 +133,11 @@ final class Tasks {
             return new Answer<>(null, e.problems());
         } catch (PythonException e) {
             return rejected(rows, e);
+        } catch (LostObjectiveException e) {
+            if (!e.isHang()) {
+                throw e;
+            }
+            return new Answer<>(null, List.of(), e);
         } finally {
             Supervisor.forget(supervisor.runId());
         }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -32,6 +33,7 @@ final class BackgroundCheckpoint {
     private final Exchange exchange;
     private final int rounds;
     private final FutureTask<Long> writing;
+    private volatile OptionalLong end = OptionalLong.empty();
     private long seenProgress;
     private long lastProgress;
 
@@ -63,8 +65,10 @@ final class BackgroundCheckpoint {
         this.writing = new FutureTask<>(() -> {
             try (replies) {
                 checkpoints.commit(begun, step, state, selection, hashes(replies, executors), rows);
+            } finally {
+                end = OptionalLong.of(System.nanoTime());
             }
-            return System.nanoTime() - begin;
+            return nanos();
         });
         Thread writer = new Thread(writing, "quorum-checkpoint");
         writer.setDaemon(true);
@@ -93,6 +97,11 @@ final class BackgroundCheckpoint {
 
     int rounds() {
         return rounds;
+    }
+
+    /** Returns how long the writers have taken, or take so far. Their end is noticed only after a round. */
+    long nanos() {
+        return end.orElseGet(System::nanoTime) - begin;
     }
 
     boolean isDone() {

@@ -154,7 +154,7 @@ final class CheckpointWriter implements AutoCloseable {
                 lastSaved = written.rounds();
                 restarts.saved(lastSaved, written.begin);
             } catch (IOException e) {
-                discard(written.rounds(), System.nanoTime() - written.begin, e);
+                discard(written.rounds(), written.nanos(), e);
             }
         }
     }

@@ -24,6 +24,9 @@ final class Mailbox {
     /** Where the task is to run; empty if nothing is placed. */
     final String executor;
 
+    /** Where it does run, once it has asked. One that does not wait for its executor may have started on any. */
+    volatile String actualExecutor;
+
     private int orders = NO_ORDER;
     private Object @Nullable [] unanswered;
     private CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -32,6 +35,7 @@ final class Mailbox {
 
     Mailbox(String executor) {
         this.executor = executor;
+        this.actualExecutor = executor;
     }
 
     /** The answer to come; none where the task has been told to end. */

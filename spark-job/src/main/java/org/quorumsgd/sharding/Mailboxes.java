@@ -78,12 +78,12 @@ final class Mailboxes implements AutoCloseable {
     }
 
     private boolean isWanted(Mailbox mailbox) {
-        return coresAreWanted || MissedExecutors.isWanted(mailbox.executor);
+        return coresAreWanted || MissedExecutors.isWanted(mailbox.actualExecutor);
     }
 
     /** A decommissioned executor takes no other task, and exits after its last. */
     boolean isLeaving(Mailbox mailbox) {
-        return Decommissioning.isUnderWay(context, mailbox.executor);
+        return Decommissioning.isUnderWay(context, mailbox.actualExecutor);
     }
 
     /** Stages with tasks that have not begun. */
@@ -103,6 +103,7 @@ final class Mailboxes implements AutoCloseable {
             return;
         }
         mailbox.attempts.add((Long) message[3]);
+        mailbox.actualExecutor = (String) message[4];
         MissedExecutors.remove(mailbox);
         boolean yields = (isWanted(mailbox) || stay == Stay.FOR_ONE_ORDER) && !isLeaving(mailbox);
         synchronized (mailbox) { // or the next order may come between the two, time after time

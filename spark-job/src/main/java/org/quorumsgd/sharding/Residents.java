@@ -2,6 +2,7 @@ package org.quorumsgd.sharding;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 
@@ -12,6 +13,8 @@ public final class Residents implements AutoCloseable {
 
     private final boolean mayRestart;
     private List<String> homes = List.of();
+    private volatile Set<String> occupied = Set.of();
+    private volatile boolean insists;
     private Runnable release = () -> {};
     private int hangs;
     private int slots;
@@ -24,6 +27,24 @@ public final class Residents implements AutoCloseable {
 
     List<String> homes() {
         return homes;
+    }
+
+    public boolean hasRestarted() {
+        return !homes.isEmpty();
+    }
+
+    /** Lets every agent wait for the executor that it is meant for, because no other has room. */
+    public void insistOnHomes() {
+        insists = true;
+    }
+
+    /** Returns whether a task waits for an executor. One of the {@link #homes} on which no agent has computed yet may be busy for hours. */
+    boolean await(String executor) {
+        return insists || occupied.contains(executor);
+    }
+
+    void seenOn(Set<String> executors) {
+        occupied = executors;
     }
 
     /** Returns how many workers of the run were ended because they made no progress. */

@@ -4,7 +4,9 @@ import java.io.Serializable;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.spark.SparkConf;
@@ -29,7 +31,11 @@ final class ShardTasks {
 
     private static final long MILLIS_TO_END = 15_000;
 
+    /** The clean-ups that still wait for a core, by their run. One would close the workers of a run that has been resumed meanwhile. */
+    private static final Map<String, Thread> ENDING = new ConcurrentHashMap<>();
+
     private final JavaSparkContext context;
+    private final String runId;
     private final int agents;
     private final AgentHeap heap;
     private final Placement placement;
@@ -55,16 +61,12 @@ final class ShardTasks {
         this.heap = heap;
         this.placement = Placement.ofStandingTasks(context, agents, residents.homes());
         residents.awaitSlots(placement::slots);
-        // Only an executor that has agents is waited for; any other may be busy for hours.
         boolean arePinned = !mayRepeatElsewhere(context.sc().conf())
                 && (heap.usesFiles() || context.sc().executorAllocationManager().isEmpty());
         this.newTasks = () -> new StandingTasks(
-                context,
-                labels,
-                placement,
-                agents,
-                executor -> arePinned
-                        && (holders.contains(executor) || residents.homes().contains(executor)));
+                context, labels, placement, agents, executor -> arePinned && residents.await(executor));
+        this.runId = labels.runId();
+        Optional.ofNullable(ENDING.remove(runId)).ifPresent(Thread::interrupt);
         this.tasks = newTasks.get();
         this.watch = new DeadlineWatch(context, labels.runId(), deadline, agents);
         this.marks = newGroup();
@@ -166,6 +168,7 @@ final class ShardTasks {
         watch.seen(reports);
         placement.seen(reports);
         holders = Set.copyOf(placement.homes());
+        residents.seenOn(holders);
         if (areMovable) {
             placement.level();
         }
@@ -219,11 +222,16 @@ final class ShardTasks {
                                     .await(Double.POSITIVE_INFINITY);
                         }
                     } catch (Exception e) { // Spark's exceptions are checked but not declared
-                        warnOfLeftovers(e);
+                        if (ENDING.containsValue(Thread.currentThread())) {
+                            warnOfLeftovers(e);
+                        }
+                    } finally {
+                        ENDING.remove(runId, Thread.currentThread());
                     }
                 },
                 "quorum-end");
         ending.setDaemon(true);
+        ENDING.put(runId, ending);
         ending.start();
         try {
             ending.join(MILLIS_TO_END);

@@ -60,7 +60,8 @@ record StandingTask(String endpoint, int mailbox, String home) implements Functi
     }
 
     private Object[] ask(RpcEndpointRef driver, int answered, byte[] answer) {
-        Object[] message = {mailbox, answered, answer, TaskContext.get().taskAttemptId()};
+        long attempt = TaskContext.get().taskAttemptId();
+        Object[] message = {mailbox, answered, answer, attempt, SparkEnv.get().executorId()};
         return driver.askSync(message, PATIENCE, ClassTag$.MODULE$.apply(Object[].class));
     }
 }

@@ -19,7 +19,7 @@ spec:
   containers:
     - name: spark-kubernetes-driver
       resources:
-        requests: {ephemeral-storage: 2Gi}
+        requests: {ephemeral-storage: 4Gi}
       securityContext:
         allowPrivilegeEscalation: false
         capabilities: {drop: [ALL]}

@@ -30,7 +30,8 @@ spec:
   containers:
     - name: spark-kubernetes-executor
       resources:
-        requests: {ephemeral-storage: 2Gi}
+        # Enough for a PyTorch model like BERT-base. `quorum check` prints what yours needs; the kubelet does not see these files.
+        requests: {ephemeral-storage: 8Gi}
       securityContext:
         allowPrivilegeEscalation: false
         capabilities: {drop: [ALL]}

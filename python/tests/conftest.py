@@ -35,7 +35,16 @@ os.environ.setdefault("SPARK_SUBMIT_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSeri
 signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--stand-in", action="store_true", help="compute PyTorch models on the GPU of stand_in.py")
+
+
 def pytest_configure(config: pytest.Config) -> None:
+    if config.getoption("--stand-in"):
+        import stand_in
+
+        stand_in.install()
+        os.environ.update(PYSPARK_PYTHON=stand_in.__file__, STAND_IN_DEVICE="cuda")
     if file := os.environ.pop("QUORUM_PASSED_TESTS", ""):
         config.pluginmanager.register(PassedTests(Path(file), f"{pyspark.__version__}{'-connect' * CONNECT}"))
 

@@ -2,11 +2,12 @@
 
 import json
 import math
+import os
 
 import numpy as np
 import pyarrow as pa
-import torch
 from test_torch_worker import table
+from torch.nn import functional
 
 from quorumsgd.torch import pickling, predictions, since
 from quorumsgd.torch.columns import RAGGED
@@ -55,10 +56,10 @@ class Agent:
         self.service.vectors.copy(BUFFERS, joined(self.module, self.layout["buffers"]))
         self.service.vectors.zeros(GRADIENT, len(self.service.vectors.values(POSITION)))
         if self.layout.get("scalesLoss"):
-            self.service.vectors.copy(BUFFERS, torch.cat([self.service.vectors.values(BUFFERS), torch.zeros(2)]))
+            self.service.vectors.copy(BUFFERS, functional.pad(self.service.vectors.values(BUFFERS), (0, 2)))
 
     def worker(self):
-        service = Service("cpu", 1)
+        service = Service(os.environ.get("STAND_IN_DEVICE", "cpu"), 1)
         service.building.build(*self._build)
         return service
 

@@ -267,7 +267,6 @@ HARMLESS = {
     "logging_strategy": "epoch",
     "report_to": "none",
     "save_strategy": "epoch",
-    "tf32": False,
 }
 HARMLESS |= dict.fromkeys(["ddp_broadcast_buffers", "ddp_find_unused_parameters", "ddp_static_graph"], True)
 HARMLESS |= dict.fromkeys(["ddp_bucket_cap_mb", "ddp_timeout", "eval_accumulation_steps", "eval_delay"], 2)

@@ -105,7 +105,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
     device : str, default "auto"
         The workers' device. "auto" is the GPU that Spark assigns, and otherwise the CPU.
     reproducible : bool, default True
-        Whether a model with hidden state is rejected.
+        Whether a model with hidden state is rejected. A stated True also rejects nondeterministic operators on a GPU.
     resume : str, optional
         The name of a run in `output_dir`. It is continued from its newest checkpoint, or started if it does not exist.
     progress : bool, optional

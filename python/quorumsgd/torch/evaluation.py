@@ -38,7 +38,7 @@ def sums(
                 rows = batch._fresh()
                 scores, labels = network.predict(rows), network.definition.adapter.classes(rows, network.label)
                 assert labels is not None
-                labels = labels.nan_to_num(-1)
+                labels = labels.nan_to_num(-1).to(scores.device)
                 known = (labels >= 0) & (labels < scores.shape[1]) & (labels != network.ignored_label)
                 known |= network.behaviour < since.KNOWN_LABELS
                 errors += int(((scores.argmax(1) != labels) & known).sum())

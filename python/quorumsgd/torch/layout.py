@@ -39,6 +39,11 @@ class Layout(_FirstLayout, total=False):
     requirements: list[str]
 
 
+class DeviceMemory(TypedDict):
+    peakBytes: int
+    totalBytes: int
+
+
 class Findings(TypedDict):
     layout: Layout
     versions: dict[str, str]
@@ -49,6 +54,9 @@ class Findings(TypedDict):
     learningRate: float
     optimiserFloats: int
     workerBytes: int
+    inheritedBytes: int
+    deviceMemory: DeviceMemory | None
+    nondeterministic: str | None
     rowSeconds: float
     predicts: bool
     reproducible: bool

@@ -1,6 +1,7 @@
 """Computes losses, gradients and predictions of a module whose state lies in flat vectors."""
 
 import math
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from operator import attrgetter
@@ -38,7 +39,7 @@ class Network:
     def __init__(self, definition: Definition, layout: Layout, device: torch.device, processes: int = 0) -> None:
         """`processes` run the user's `prepare`; without any, this one does."""
         self.definition = definition
-        self.module = definition.module.to(device)
+        self.module = _moved(definition.module, device)
         self.device = device
         self.label: str | None = layout["label"]
         self.behaviour: int = layout.get("behaviour") or 1
@@ -343,6 +344,19 @@ class Network:
         if self.definition.adapter.has_columns(self.definition.predict):
             return self.definition.adapter.columns(self.module, rows._ready())
         return self.predict(rows)
+
+
+def _moved(module: torch.nn.Module, device: torch.device) -> torch.nn.Module:
+    """`to` gives each layer its own copy of a buffer that several share."""
+    owners = defaultdict(list)
+    for part in module.modules():
+        for name, buffer in part.named_buffers(recurse=False, remove_duplicate=False):
+            owners[id(buffer)].append((part, name))
+    module = module.to(device)
+    for first, *others in owners.values():
+        for part, name in others:
+            setattr(part, name, getattr(*first))
+    return module
 
 
 def _views(flat: Flat, shapes: list[list[int]]) -> list[Tensor]:

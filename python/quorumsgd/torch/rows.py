@@ -112,6 +112,10 @@ class Rows(Mapping[str, Any]):
             return _without_overlap(value).pin_memory().to(self.device, non_blocking=True)
         return value.to(self.device, copy=True)
 
+    def _on_host(self, name: str) -> Any:
+        """Returns a copy of a value as `prepare` has returned it."""
+        return copy.deepcopy(self._prepared().values[name]) if self._prepared else self[name]
+
     def _fresh(self) -> "Rows":
         """Returns the same rows without what a function may have changed in them."""
         rows = Rows(self._arrow, self.device, self.step, self._shapes)

@@ -5,6 +5,7 @@ from typing import Any
 
 import torch
 
+from quorumsgd.torch.determinism import require
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.service.building import Building
 from quorumsgd.torch.service.gradients import Gradients
@@ -17,13 +18,16 @@ from quorumsgd.torch.vectors import Vectors
 class Service:
     """One model with its rows and vectors. `build` comes first, and then `trial` or `adopt`."""
 
-    def __init__(self, device: str, threads: int, determinism: str = "strict", processes: int = 0) -> None:
-        """`determinism` is strict, warn or off. A device such as `cuda?` becomes the CPU on a machine without it."""
+    def __init__(self, device: str, threads: int, determinism: str = "auto", processes: int = 0) -> None:
+        """A device such as `cuda?` becomes the CPU on a machine without it.
+
+        `determinism` is strict, warn, off, or auto, which is strict unless the trial meets an operator that forbids it.
+        """
         self.vectors = Vectors(_device(device))
         torch.set_num_threads(threads)
         if self.vectors.device.type != "cpu" and determinism != "off":
-            torch.use_deterministic_algorithms(True, warn_only=determinism == "warn")
-        self.building = Building(self.vectors, processes)
+            require(warn_only=determinism == "warn")
+        self.building = Building(self.vectors, processes, is_strict=determinism == "strict")
         self.rounds = Rounds(self.vectors, self.building)
         self.gradients = Gradients(self.vectors, self.building, self.rounds)
         self.updates = Updates(self.vectors, self.building, self.rounds)

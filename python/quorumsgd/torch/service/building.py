@@ -8,7 +8,7 @@ import pyarrow as pa
 import torch
 
 from quorumsgd._keys import LARGE
-from quorumsgd.torch import since, trial
+from quorumsgd.torch import determinism, since, trial
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.embeddings import Embeddings
@@ -18,6 +18,7 @@ from quorumsgd.torch.network import Network
 from quorumsgd.torch.optimizer import Stepper, with_default
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Table
+from quorumsgd.torch.trial import device as on_device
 from quorumsgd.torch.trial import memory
 from quorumsgd.torch.vectors import Vectors
 
@@ -27,9 +28,9 @@ class Building:
 
     network: Network
 
-    def __init__(self, vectors: Vectors, processes: int) -> None:
-        """`processes` run the user's `prepare`."""
-        self._vectors, self.processes = vectors, processes
+    def __init__(self, vectors: Vectors, processes: int, *, is_strict: bool = False) -> None:
+        """`processes` run the user's `prepare`. A strict trial refuses operators without a deterministic form."""
+        self._vectors, self.processes, self._is_strict = vectors, processes, is_strict
         self._build: partial[Definition] | None = None
         self._tries_default_optimizer = False
         # The steps of the run, and those of an epoch.
@@ -96,18 +97,18 @@ class Building:
         self, sample: bytes, batch_size: int, label: str, shapes: dict[str, list[int]], behaviour: int
     ) -> Findings:
         rows, device = Table().add(sample), self._vectors.device
-        self.network, findings = trial.run(
+        self.network, findings = on_device.run(
+            lambda build: trial.run(build, device, rows, batch_size, label, shapes, behaviour, self.processes),
             lambda: self._tried(self._unused_definition()),
             device,
-            rows,
             batch_size,
-            label,
-            shapes,
-            behaviour,
-            self.processes,
+            is_strict=self._is_strict,
         )
         self.definition = self.network.definition
         return findings
+
+    def give_up_determinism(self) -> None:
+        determinism.give_up()
 
     def write_initial(self, file: VectorFile, described: list[Described]) -> None:
         found = tensors(self.definition.module)

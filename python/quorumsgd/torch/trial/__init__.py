@@ -62,7 +62,10 @@ def run(
     """Returns the network, with its initial values, and the findings."""
     half = max(1, len(sample) // 2)
     batches = [sample.take([(first + row % half) % len(sample) for row in range(batch_size)]) for first in (0, half)]
-    layout, reference, failed_guess = _first_module(build(), device, batches, behaviour, shapes or {})
+    first = build()
+    inherited_bytes = memory.inherited_bytes(device)
+    layout, reference, failed_guess = _first_module(first, device, batches, behaviour, shapes or {})
+    del first
     gc.collect()  # Two modules may not fit on the device.
 
     # This module starts with another minibatch, as a worker does that replaces a lost one.
@@ -139,6 +142,9 @@ def run(
         "learningRate": rate,
         "optimiserFloats": optimizer_floats,
         "workerBytes": worker_bytes,
+        "inheritedBytes": inherited_bytes,
+        "deviceMemory": None,
+        "nondeterministic": None,
         "rowSeconds": row_seconds,
         "predicts": definition.predict is not None,
         "reproducible": reproducible,
@@ -233,6 +239,8 @@ def _failed_guess(network: Network, batch: pa.RecordBatch) -> str | None:
             predictions.of(network, [batch], None)
     except NoPredictionError:
         return ""
+    except torch.cuda.OutOfMemoryError:
+        raise
     except Exception as error:
         cause = f"{type(error).__name__}: {error}".splitlines()[0]
         return f"The model has no transform, because the adapter's predict fails with {cause}. Pass your own predict"

@@ -53,6 +53,12 @@ def preparing_bytes(network: Network, batch: pa.RecordBatch, processes: int) -> 
     return int(inherited + processes * (_PROCESS_BYTES + 3 * size) + (processes + 2) * size)
 
 
+def inherited_bytes(device: torch.device) -> int:
+    """Returns what a forked process shares with a worker that has built its model, beyond `_PROCESS_BYTES`."""
+    torch.empty(1, device=device)  # A GPU's context takes memory of the host too.
+    return max(0, _status_bytes("RssAnon") - _PROCESS_BYTES)
+
+
 def peak_bytes() -> int:
     # On Linux, getrusage would report the memory of the JVM that started this process.
     return _status_bytes("VmHWM") or resource.getrusage(resource.RUSAGE_SELF).ru_maxrss

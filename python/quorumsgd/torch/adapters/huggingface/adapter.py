@@ -4,6 +4,7 @@ import copy
 import difflib
 import inspect
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import nullcontext
 from functools import cached_property
 from typing import Any
 
@@ -18,6 +19,7 @@ from quorumsgd.torch.adapters.huggingface import (
     checkpoints,
     classification,
     generation,
+    masks,
     padding,
     recognition,
     saving,
@@ -234,7 +236,8 @@ class HuggingFaceAdapter(Adapter):
         task = self._task
         if isinstance(invalid := self._refusal or rows.get("invalid_label"), RejectedError):
             raise invalid
-        if self._args.use_cpu and rows.device.type != "cpu":
+        # Without a GPU in the driver, TrainingArguments accepts bf16 only together with use_cpu.
+        if self._args.use_cpu and rows.device.type != "cpu" and not self._args.bf16:
             raise RejectedError("training argument use_cpu", True, "False, or device='cpu' in QuorumTorch")
         tokens = task.tokens(module, rows)
         if "labels" not in tokens and (labels := task.labels(rows)) is not None:
@@ -272,7 +275,9 @@ class HuggingFaceAdapter(Adapter):
         )
 
     def _mean_loss(self, module: Any, rows: Rows, tokens: dict[str, Any]) -> Any:
-        with autocast(self._precision, rows):
+        is_waited_for = self._is_sft and rows.device.type == "cuda"
+        told = masks.known(tokens, is_padded=rows.get("is_padded", True)) if is_waited_for else nullcontext()
+        with self._computing(rows), told:
             outputs = module(**tokens, **self._task.forward_options)
         if not self._args.label_smoothing_factor:
             return outputs.loss
@@ -281,19 +286,24 @@ class HuggingFaceAdapter(Adapter):
         smoother, count = LabelSmoother(self._args.label_smoothing_factor), max(1, self._task.count(tokens))
         return smoother({"logits": outputs.logits.float()}, tokens["labels"], self._task.shifts_labels, count)
 
+    def _computing(self, rows: Rows) -> Any:
+        if self._is_sft and self._args.tf32 is not None and rows.device.type == "cuda":  # also for the backward pass
+            torch.backends.cuda.matmul.allow_tf32 = torch.backends.cudnn.allow_tf32 = bool(self._args.tf32)
+        return autocast(self._precision, rows)
+
     def classes(self, rows: Rows, label: str) -> Tensor | None:
         numbers = self._task.classes(rows, label)
         return super().classes(rows, label) if numbers is None else numbers
 
     def predict(self, module: Any, rows: Rows) -> Any:
-        with autocast(self._precision, rows):
+        with self._computing(rows):
             return self._task.predict(module, rows, briefly=self.is_on_trial)
 
     def has_columns(self, predict: Any) -> bool:
         return bool(predict == self.predict)
 
     def columns(self, module: nn.Module, rows: Rows) -> Any:
-        with autocast(self._precision, rows):
+        with self._computing(rows):
             return self._task.columns(module, rows, briefly=self.is_on_trial)
 
     def guesses(self, predict: Any) -> bool:

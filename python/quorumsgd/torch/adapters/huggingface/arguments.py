@@ -39,6 +39,7 @@ HONOURED: dict[str, Any] = {
     "label_smoothing_factor": 0.0,
     "bf16": False,
     "fp16": False,
+    "tf32": None,
     "gradient_checkpointing": False,
     "gradient_checkpointing_kwargs": None,
     "eval_strategy": "no",
@@ -80,7 +81,7 @@ _CHOICES = {
 # Trainer's logs, checkpoints, loaders and processes, whose work Quorum does in its own way.
 _HARMLESS = re.compile(
     r"(logging|log|save|hub|trackio|dataloader|ddp|do|eval|include)_\w+|\w+_full_eval|(overwrite_)?output_dir|report_to"
-    r"|run_name|project|disable_tqdm|debug|skip_memory_metrics|prediction_loss_only|batch_eval_metrics|tf32|use_cache"
+    r"|run_name|project|disable_tqdm|debug|skip_memory_metrics|prediction_loss_only|batch_eval_metrics|use_cache"
     r"|remove_unused_columns|label_names|length_column_name|predict_with_generate|average_tokens_across_devices"
     r"|full_determinism|torch_empty_cache_steps|local_rank|accelerator_config|fsdp_config|ignore_data_skip"
     r"|restore_callback_states_from_checkpoint|enable_jit_checkpoint|dataset_num_proc|shuffle_dataset|trust_remote_code"

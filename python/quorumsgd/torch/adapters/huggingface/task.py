@@ -11,7 +11,7 @@ from torch import Tensor, nn
 
 from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import Run
-from quorumsgd.torch.adapters.huggingface import padding, reading
+from quorumsgd.torch.adapters.huggingface import masks, padding, reading
 from quorumsgd.torch.adapters.huggingface.arguments import Arguments
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
@@ -81,6 +81,7 @@ class Task:
             return {"tokens": self.pad(self.inputs(rows)), "invalid_label": error}
         values: dict[str, Any] = {"token_counts": self._counts(rows, examples, rest)}
         values["tokens"] = tokens = dict(self.collate(examples))
+        values["is_padded"] = masks.has_padding(tokens) or bool(rest)
         if self.labels_tokens and "labels" in tokens:
             passes = [dict(self.collate(rest[at : at + len(examples)])) for at in range(0, len(rest), len(examples))]
             values["further_tokens"] = further = [(each, self.count(each)) for each in passes]

@@ -12,6 +12,7 @@ import numpy as np
 import torch
 from torch import Tensor, nn
 from torch.optim.lr_scheduler import ReduceLROnPlateau
+from torch.utils._pytree import tree_map
 
 from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, uncompiled
@@ -176,10 +177,14 @@ class LightningAdapter(Adapter):
 
     def _transferred(self, module: Any, rows: Rows) -> Any:
         batch, own = rows["batch"], self.own_methods(module)
+        if rows.device.type != "cpu" and {"on_before_batch_transfer", "transfer_batch_to_device"} & set(own):
+            batch = rows._on_host("batch")
         if "on_before_batch_transfer" in own:
             batch = self._hook(module, "on_before_batch_transfer", batch, 0)
         if "transfer_batch_to_device" not in self._skip:
             batch = module.transfer_batch_to_device(batch, rows.device, 0)
+        elif rows.device.type != "cpu":
+            batch = tree_map(rows._on_device, batch)
         return self._hook(module, "on_after_batch_transfer", batch, 0) if "on_after_batch_transfer" in own else batch
 
     @contextlib.contextmanager

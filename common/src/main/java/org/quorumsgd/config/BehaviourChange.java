@@ -119,7 +119,9 @@ public enum BehaviourChange {
     /** From eight agents on, a PyTorch model gets the algorithm spectral. Its fit chooses the agents. */
     MANY_AGENTS(Behaviour.V7),
     /** A Python worker that makes no progress is replaced. */
-    HUNG_WORKERS(Behaviour.V7);
+    HUNG_WORKERS(Behaviour.V7),
+    /** A PyTorch model whose agents would not all fit into one executor's GPUs is sharded. */
+    PLANNED_GPUS(Behaviour.V7);
 
     final Behaviour since;
 

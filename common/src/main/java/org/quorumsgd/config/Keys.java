@@ -474,7 +474,7 @@ public final class Keys {
             .free();
     public static final Key<Boolean> PYTHON_REPRODUCIBLE = key("python.reproducible", flag(), true)
             .text(
-                    "Whether a run is rejected if gradients do not repeat, an operator is not deterministic, the saved model evaluates differently, or it resumes with another PyTorch.")
+                    "Whether a run is rejected if gradients do not repeat, the saved model evaluates differently, or it resumes with another PyTorch. If you state true, an operator without a deterministic form is rejected too.")
             .free();
 
     public static final Key<Optional<String>> PYTHON_MAXIMIZE = optionalKey(

@@ -61,10 +61,11 @@ public final class Setting {
                 reason);
     }
 
-    /** Returns every value of a configuration, so that nothing is chosen anew. */
+    /** Returns every value of a configuration, so that nothing is chosen anew. Stating python.reproducible would make a run strict. */
     public static List<Setting> allOf(Configuration configuration) {
         return configuration.keys().stream()
                 .filter(key -> !key.replacesSection() || configuration.json(key) != null)
+                .filter(key -> !key.equals(Keys.PYTHON_REPRODUCIBLE) || configuration.states(key))
                 .map(key -> in(configuration, key))
                 .toList();
     }

@@ -95,6 +95,9 @@ public record Manifest(
     /** The entry of {@code computing} that lists {@link #kernels}. */
     public static final String KERNELS = "kernels";
 
+    /** The entry of {@code computing} that names an operator whose sums have no fixed order. */
+    public static final String NONDETERMINISTIC = "nondeterministic";
+
     /** Returns the behaviour version with which the run began. */
     public Behaviour behaviour() {
         return Behaviour.in(configuration);
@@ -270,12 +273,13 @@ public record Manifest(
 
     /**
      * Whether the result is a function of configuration, seed and data alone: no report was late, commits did not come in an order
-     * of their own, and all agents computed with the same native kernels.
+     * of their own, and all agents computed with the same, deterministic native kernels.
      */
     @JsonProperty(value = "bit_exact", access = JsonProperty.Access.READ_ONLY)
     public boolean bitExact() {
         return lateReports == 0
                 && kernels().size() <= 1
+                && !computing.containsKey(NONDETERMINISTIC)
                 && !ClockName.REAL.label().equals(configuration.get(Keys.CLOCK.name()));
     }
 

@@ -29,6 +29,18 @@ final class SettingTest {
     }
 
     @Test
+    void aCopyIsStrictAboutOperatorsOnlyIfItsOriginalIs() {
+        for (String file : List.of("", "python.reproducible = true")) {
+            Configuration original = ConfigurationLoader.fromText(
+                    "model.python = \"m.py:f\", data.path = t.csv\n" + file, "test", List.of());
+
+            Configuration copy = ConfigurationLoader.from(Setting.allOf(original), List.of());
+
+            assertThat(copy.states(Keys.PYTHON_REPRODUCIBLE)).isEqualTo(!file.isEmpty());
+        }
+    }
+
+    @Test
     void aRecordYieldsToSettingsAndTheseToOverrides() {
         Configuration configuration = ConfigurationLoader.fromRecord(
                 Map.of("seed", 7, "agents", 2, "epochs", 1),

@@ -12,6 +12,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.status.api.v1.ExecutorSummary;
 import org.apache.spark.storage.BlockManagerId;
 import org.apache.spark.storage.BlockManagerMaster;
+import org.quorumsgd.resources.GrantedCompute;
 import scala.collection.JavaConverters;
 
 /** The executors that Spark can send a task to now; none in local mode. */
@@ -78,9 +79,10 @@ final class LivingExecutors implements Supplier<List<Placement.Executor>> {
 
     private Map<String, Integer> slots() {
         Map<String, Integer> slots = new HashMap<>();
+        GrantedCompute compute = GrantedCompute.of(context.sc().conf());
         for (ExecutorSummary executor :
                 JavaConverters.seqAsJavaList(context.sc().statusStore().executorList(true))) {
-            slots.put(executor.id(), Math.max(1, executor.maxTasks()));
+            slots.put(executor.id(), compute.slots(Math.max(1, executor.maxTasks())));
         }
         return slots;
     }

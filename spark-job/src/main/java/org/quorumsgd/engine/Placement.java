@@ -91,6 +91,11 @@ public final class Placement {
         return new Placement(agents, 0, new LivingExecutors(context, false)).teams(1);
     }
 
+    /** Returns how many executors take tasks now. */
+    public static int executors(JavaSparkContext context) {
+        return new LivingExecutors(context, false).get().size();
+    }
+
     /** Where an agent is to be, if that matters. */
     synchronized Optional<Executor> home(int agent) {
         List<Executor> executors = inTurn();

@@ -142,6 +142,16 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
                         .isPresent()) {
             return new ChosenPlacement(Place.SHARDS, "no heap then holds the parameters of a PyTorch model", true);
         }
+        if (configuration.value(Keys.PLACEMENT) == AgentPlacement.AUTO
+                && configuration.behaviour().has(BehaviourChange.PLANNED_GPUS)
+                && obstacleToShards(configuration).isEmpty()
+                && experiment
+                        .workload()
+                        .workers()
+                        .filter(each -> each.isLimitedByGpus(conf))
+                        .isPresent()) {
+            return new ChosenPlacement(Place.SHARDS, "only there do the agents stay on GPUs that have room", true);
+        }
         if (anySize.place != Place.TASKS
                 || configuration.value(Keys.PLACEMENT) != AgentPlacement.AUTO
                 || !obstacleToShards(configuration).isEmpty()) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ public record MemoryPreflight(
     private static final double NATIVE_ERROR = 2;
 
     private static final double NOTABLE_BYTES = 1 << 20;
+    private static final double GIB = 1 << 30;
 
     /** The vectors that the driver holds for each group in synchronous training. */
     public static final int VECTORS_OF_A_GROUP = 6;
@@ -331,6 +333,7 @@ public record MemoryPreflight(
         if (agent.workerBytes() > 0) {
             rows.put("agent worker", "about " + ByteSizes.text((long) agent.workerBytes()) + " in a Python process");
         }
+        Optional.ofNullable(workers).flatMap(WorkerNeeds::gpuText).ifPresent(text -> rows.put("agent GPU", text));
         if (workers != null && isSharded) {
             rows.put("local disk", "up to " + ByteSizes.text((long) workers.diskBytes(granted)) + " for vectors");
         }
@@ -351,6 +354,17 @@ public record MemoryPreflight(
                         granted.agents(),
                         granted.agents() == 1 ? "agent" : "agents"));
         rows.put("agents that fit", fit());
+        if (granted.inContainer() && workers != null) {
+            double disk = (isSharded ? workers.diskBytes(granted) : 0) + granted.agents() * agent.mappedBytes();
+            rows.put(
+                    "to request",
+                    String.format(
+                            Locale.ROOT,
+                            "%s = %.0fg, and in a pod ephemeral-storage: %.0fGi",
+                            granted.nativeSetting(),
+                            Math.ceil(offHeapWanted() / GIB),
+                            Math.ceil(disk / GIB + 1))); // Spark's jars, logs and shuffle files take room too.
+        }
         if (granted.inContainer()) {
             rows.put(
                     "JavaCPP",

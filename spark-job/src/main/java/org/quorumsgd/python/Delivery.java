@@ -18,6 +18,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.vector.HeapVector;
 
 /**
@@ -58,7 +59,9 @@ public record Delivery(PythonProblem problem, long step) implements Serializable
         try (InputStream in = directory.files().open(PythonModel.WEIGHTS)) {
             saved = layout.read(PythonModel.WEIGHTS, in);
         }
-        int tasks = (int) Math.min(problem.rows().agents(), 1 + reported.count() / ROWS_PER_TASK);
+        int tasks = mayCrowdAGpu(context)
+                ? 1
+                : (int) Math.min(problem.rows().agents(), 1 + reported.count() / ROWS_PER_TASK);
         context.setJobDescription("quorum · checking the saved Python model");
         List<Found> found = Tasks.run(
                 context,
@@ -90,6 +93,14 @@ public record Delivery(PythonProblem problem, long step) implements Serializable
         return lines;
     }
 
+    private boolean mayCrowdAGpu(JavaSparkContext context) {
+        DeviceMemory memory = problem.trial().findings().deviceMemory();
+        GrantedCompute compute = GrantedCompute.of(context.getConf());
+        return memory != null
+                && compute.gpusAnAgent() < 1
+                && memory.workers(0) < compute.slots(GrantedCompute.tasksAtATime(context.getConf()));
+    }
+
     private static boolean differs(double one, double other) {
         return Double.compare(one, other) != 0
                 && !(Math.abs(one - other) <= TOLERANCE * Math.max(Math.abs(other), TOLERANCE));
@@ -102,7 +113,8 @@ public record Delivery(PythonProblem problem, long step) implements Serializable
                 measure,
                 fresh,
                 reported);
-        if (problem.configuration().value(Keys.PYTHON_REPRODUCIBLE)) {
+        if (problem.configuration().value(Keys.PYTHON_REPRODUCIBLE)
+                && problem.trial().findings().nondeterministic() == null) {
             throw InvalidInputException.of(
                     "Invalid saved model: " + found + problem.trial().findings().suspects()
                             + " (expected whatever training changes to be in a parameter or a registered buffer;"
@@ -115,6 +127,7 @@ public record Delivery(PythonProblem problem, long step) implements Serializable
         HeldOutRows rows = new HeldOutRows(problem, worker);
         worker.send("require_versions", problem.trial().model().versions());
         problem.trial().model().buildTrained(worker);
+        problem.trial().findings().allowIn(worker);
         worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());
         worker.send("at_step", step);
         float[] buffers = problem.settles() ? rows.settled(saved.parameters(), saved.statistics()) : new float[0];

@@ -32,7 +32,7 @@ import org.quorumsgd.engine.SparkDefaults;
  * @param environment variables that the executors do not have by themselves
  * @param fallbackPath directories of the driver in which modules are looked for last
  * @param device {@code python.device}; with a question mark behind it, the CPU on a machine that lacks it
- * @param determinism of PyTorch's algorithms on a GPU: {@code strict}, {@code warn} or {@code off}
+ * @param determinism of PyTorch's algorithms on a GPU: {@code strict}, {@code auto}, {@code warn} or {@code off}
  * @param driverGpus in local mode, the addresses that Spark has assigned to the driver
  */
 public record Interpreter(
@@ -88,12 +88,20 @@ public record Interpreter(
                 path,
                 threads,
                 configuration.value(Keys.PYTHON_DEVICE),
-                !configuration.behaviour().has(BehaviourChange.PYTHON_VERIFICATION)
-                        ? "warn"
-                        : configuration.value(Keys.PYTHON_REPRODUCIBLE) ? "strict" : "off",
+                determinism(configuration),
                 context.isLocal() && context.resources().contains("gpu")
                         ? List.of(context.resources().apply("gpu").addresses())
                         : List.of());
+    }
+
+    private static String determinism(Configuration configuration) {
+        if (!configuration.behaviour().has(BehaviourChange.PYTHON_VERIFICATION)) {
+            return "warn";
+        }
+        if (!configuration.value(Keys.PYTHON_REPRODUCIBLE)) {
+            return "off";
+        }
+        return configuration.states(Keys.PYTHON_REPRODUCIBLE) ? "strict" : "auto";
     }
 
     /** Returns an interpreter that imports the code's library once, before it forks workers. */

@@ -49,6 +49,7 @@ final class PythonObjective implements Objective {
                 worker, problem.usesOwnOptimiser(), problem.trial().findings(), configuration);
         this.streams = new RandomStreams(configuration.value(Keys.SEED));
         problem.trial().model().open(worker);
+        problem.trial().findings().allowIn(worker);
         worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());
         int size = worker.map(
                 TRAINING, problem.partitionsOf(agent).mapToObj(rows::training).toList());

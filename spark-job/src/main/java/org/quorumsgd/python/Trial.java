@@ -62,6 +62,9 @@ public record Trial(
      * @param learningRate of that optimiser's first parameter group
      * @param optimiserFloats the length of its state after a step
      * @param workerBytes the peak resident memory of the worker
+     * @param inheritedBytes the resident memory that a forked process shares with the worker, as far as {@code workerBytes} lacks it
+     * @param deviceMemory null unless it computes on a GPU
+     * @param nondeterministic an operator of the model that has no deterministic form there, or null
      * @param rowSeconds the time of a gradient for each row of the minibatch
      * @param reproducible whether the same minibatch gave the same results twice
      * @param unsaved the plain attributes and other things that the trial has changed, but that no run saves
@@ -81,6 +84,9 @@ public record Trial(
             double learningRate,
             long optimiserFloats,
             double workerBytes,
+            double inheritedBytes,
+            @Nullable DeviceMemory deviceMemory,
+            @Nullable String nondeterministic,
             double rowSeconds,
             boolean predicts,
             boolean reproducible,
@@ -97,6 +103,13 @@ public record Trial(
         /** Returns whether a round has numbers of the model's own. */
         public boolean hasNotes() {
             return prepares || hasParts;
+        }
+
+        /** Tells a worker what the trial has had to allow. */
+        void allowIn(Worker worker) {
+            if (nondeterministic != null) {
+                worker.send("give_up_determinism");
+            }
         }
 
         /** Returns the end of a sentence about hidden state that names where it may be. */
@@ -124,6 +137,7 @@ public record Trial(
                         .map(configuration::value)
                         .toList(),
                 starts(configuration),
+                configuration.states(Keys.PYTHON_REPRODUCIBLE),
                 Open.of(configuration));
     }
 

@@ -3,10 +3,13 @@ package org.quorumsgd.resources;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
+import org.apache.spark.SparkContext$;
 import org.apache.spark.status.api.v1.ExecutorSummary;
 import org.quorumsgd.compat.Seqs;
+import scala.Option;
 
 /**
  * What an application has to train on: the executors that it has been granted, or those that it has asked for if they are more.
@@ -41,6 +44,23 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
                 .filter(executor -> !executor.id().equals("driver"))
                 .map(ExecutorSummary::maxTasks)
                 .toList();
+    }
+
+    /** Returns the most executors of the running application that share a host, as far as the driver can tell. */
+    public static int mostOnAHost() {
+        Option<SparkContext> context = SparkContext$.MODULE$.getActive();
+        List<ExecutorSummary> executors = context.isEmpty()
+                ? List.of()
+                : Seqs.list(context.get().statusStore().executorList(true));
+        return executors.stream()
+                .filter(executor -> !executor.id().equals("driver"))
+                .collect(Collectors.groupingBy(
+                        executor -> executor.hostPort().replaceFirst(":\\d+$", ""), Collectors.counting()))
+                .values()
+                .stream()
+                .mapToInt(Long::intValue)
+                .max()
+                .orElse(1);
     }
 
     public static int tasksOfAnExecutor(SparkConf conf, List<Integer> running) {

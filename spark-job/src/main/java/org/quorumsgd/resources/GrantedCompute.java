@@ -6,8 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.spark.SparkConf;
+import org.apache.spark.SparkContext;
+import org.apache.spark.SparkContext$;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Problems;
+import scala.Option;
 
 /**
  * What Spark grants the agents to compute with.
@@ -73,6 +76,21 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
         }
         double byGpus = gpusAnAgent < 1 ? gpus * Math.floor(1 / gpusAnAgent) : gpus / gpusAnAgent;
         return (int) Math.max(1, Math.min(byCores, byGpus));
+    }
+
+    /** Returns how many Python workers one process holds, if so many fit into each of its GPUs. */
+    public static long workersOnGpus(SparkConf conf, int each) {
+        if (conf.get("spark.master", "local[*]").matches("local(\\[.*)?")) {
+            return (long) each * Math.max(1, conf.getInt("spark.driver.resource.gpu.amount", 1));
+        }
+        GrantedCompute granted = of(conf);
+        if (each * granted.gpusAnAgent < 1) { // Spark may give the same GPU to more tasks than fit.
+            return each;
+        }
+        Option<SparkContext> context = SparkContext$.MODULE$.getActive();
+        List<Integer> running = context.isEmpty() ? List.of() : ClusterSize.running(context.get());
+        int slots = granted.slots(ClusterSize.tasksOfAnExecutor(conf, running));
+        return each * (long) Math.ceil(slots * Math.min(1, granted.gpusAnAgent));
     }
 
     public List<String> warnings() {

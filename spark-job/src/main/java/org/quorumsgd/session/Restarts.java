@@ -2,6 +2,7 @@ package org.quorumsgd.session;
 
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.config.Secrets;
@@ -17,7 +18,7 @@ final class Restarts implements AutoCloseable {
 
     private static final int REMEMBERED_CHECKPOINTS = 16;
 
-    final Residents residents = new Residents(true);
+    final Residents residents;
 
     final SlowExecutors slow = new SlowExecutors();
 
@@ -38,6 +39,10 @@ final class Restarts implements AutoCloseable {
     private int failingRound = -1;
 
     private record Loss(String cause, int rounds, long at, boolean isPlanned) {}
+
+    Restarts(BooleanSupplier isStopped) {
+        this.residents = new Residents(true, isStopped);
+    }
 
     /** Notes the checkpoint from which the run goes on, and returns the restart that has led there, if any. */
     Optional<Restart> begin(int afterRound) {

@@ -322,7 +322,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
             RunConsole console)
             throws IOException {
         run.replay().ifPresent(replay -> replay.checkData(loaded.dataSha256()));
-        try (Restarts restarts = new Restarts()) {
+        try (Restarts restarts = new Restarts(interruption::requested)) {
             PlannedRun attempt = run;
             for (Instant since = start; ; since = Instant.now()) {
                 RunDirectory directory = attempt.directory();

@@ -73,6 +73,8 @@ final class RunRecord {
         Configuration configuration = experiment.configuration();
         Map<String, String> versions = new LinkedHashMap<>(Versions.components());
         versions.putAll(experiment.workload().versions());
+        Map<String, String> computing = new LinkedHashMap<>(home.computing());
+        computing.putAll(experiment.workload().computing());
         Manifest made = new Manifest(
                 plan.id(),
                 configuration.value(Keys.NAME),
@@ -88,7 +90,7 @@ final class RunRecord {
                 configuration.value(Keys.SEED),
                 Versions.commit(),
                 versions,
-                home.computing(),
+                computing,
                 home.cluster(),
                 loaded.dataSha256(),
                 configuration.sha256(),

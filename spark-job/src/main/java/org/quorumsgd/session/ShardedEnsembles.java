@@ -1,5 +1,6 @@
 package org.quorumsgd.session;
 
+import java.util.Optional;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.Problem;
@@ -14,12 +15,17 @@ import org.quorumsgd.sharding.AgentHeap;
 import org.quorumsgd.sharding.Residents;
 import org.quorumsgd.sharding.ShardedEnsemble;
 import org.quorumsgd.workload.MemoryEstimate;
+import org.quorumsgd.workload.WorkerNeeds;
 
 /** Agents whose vectors stay on the executors, as an experiment wants them. */
 record ShardedEnsembles(JavaSparkContext context, JobLabels labels, Experiment experiment, Residents residents)
         implements Ensembles {
     @Override
     public Ensemble together(Problem problem, AgentRules rules, Coupled coupled) {
+        Optional<WorkerNeeds> needs = experiment.workload().workers();
+        if (needs.isPresent() && needs.get().isLimitedByGpus(context.getConf())) {
+            GpuRoom.await(context, experiment.agents(), needs.get().agentsOnGpus(context.getConf()), residents);
+        }
         AgentHeap heap = heap(context, experiment);
         return new ShardedEnsemble(
                 context, labels, problem, experiment.agents(), rules, coupled, experiment.deadline(), heap, residents);

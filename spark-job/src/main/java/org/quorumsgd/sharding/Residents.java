@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
 /** What a sharded run keeps across its restarts: where its agents live, and their workers and rows there. Closing it frees those. */
@@ -12,6 +13,7 @@ public final class Residents implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final boolean mayRestart;
+    private final BooleanSupplier isStopped;
     private List<String> homes = List.of();
     private volatile Set<String> occupied = Set.of();
     private volatile boolean insists;
@@ -22,7 +24,17 @@ public final class Residents implements AutoCloseable {
 
     /** @param mayRestart if not, the ensemble frees everything itself */
     public Residents(boolean mayRestart) {
+        this(mayRestart, () -> false);
+    }
+
+    /** @param isStopped whether the user has asked the run to stop, which ends a wait for executors */
+    public Residents(boolean mayRestart, BooleanSupplier isStopped) {
         this.mayRestart = mayRestart;
+        this.isStopped = isStopped;
+    }
+
+    public boolean isStopped() {
+        return isStopped.getAsBoolean();
     }
 
     List<String> homes() {
@@ -67,6 +79,7 @@ public final class Residents implements AutoCloseable {
         long begin = System.nanoTime();
         while (present.getAsInt() < slots
                 && (System.nanoTime() - begin) * 1e-9 < Math.min(roundSeconds, LONGEST_WAIT_SECONDS)
+                && !isStopped()
                 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(POLL.toNanos());
         }

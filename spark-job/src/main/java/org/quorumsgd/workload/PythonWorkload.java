@@ -35,7 +35,6 @@ import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.python.Delivery;
 import org.quorumsgd.python.Interpreter;
 import org.quorumsgd.python.Layout;
-import org.quorumsgd.python.ModelSize;
 import org.quorumsgd.python.OptimiserTraits;
 import org.quorumsgd.python.PythonCode;
 import org.quorumsgd.python.PythonProblem;
@@ -343,6 +342,12 @@ record PythonWorkload(
         List<String> warnings = new ArrayList<>(table.notes());
         warnings.addAll(leaks.warnings());
         warnings.addAll(trial.findings().warnings());
+        if (trial.findings().nondeterministic() != null) {
+            warnings.add(
+                    "The result is not bit-exact, because the operator "
+                            + trial.findings().nondeterministic()
+                            + " has no deterministic form on this GPU. Stating python.reproducible = true refuses such a model");
+        }
         if (!trial.findings().reproducible()) {
             warnings.add("The result is not reproducible, and a failure changes it: " + HIDDEN_STATE
                     + trial.findings().suspects());
@@ -401,18 +406,15 @@ record PythonWorkload(
     }
 
     private WorkerNeeds needs() {
-        ModelSize size = trial.size();
-        // YARN adds up the resident sizes of processes, although the preparing ones share the module's pages.
-        double shared = trial.findings().prepares()
-                        && size.onHost()
-                        && granted(configuration).countsMappedFiles()
-                ? interpreter.preparers() * size.frozenBytes()
-                        + (interpreter.preparers() - 1.0) * Float.BYTES * parameters()
+        // YARN adds up the resident sizes of processes, although the preparing ones share the worker's pages.
+        double shared = trial.findings().prepares() && granted(configuration).countsMappedFiles()
+                ? interpreter.preparers() * trial.findings().inheritedBytes()
                 : 0;
         return new WorkerNeeds(
                 configuration,
-                size,
+                trial.size(),
                 trial.machine(),
+                trial.findings().deviceMemory(),
                 (double) Float.BYTES * trial.findings().layout().statisticsLength(),
                 trial.model().code().content().length,
                 usesOwnOptimiser(),
@@ -444,6 +446,12 @@ record PythonWorkload(
     @Override
     public Map<String, String> versions() {
         return trial.findings().versions();
+    }
+
+    @Override
+    public Map<String, String> computing() {
+        String operator = trial.findings().nondeterministic();
+        return operator == null ? Map.of() : Map.of(Manifest.NONDETERMINISTIC, operator);
     }
 
     @Override

@@ -3,6 +3,8 @@ package org.quorumsgd.workload;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.apache.spark.SparkConf;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.AgentPlacement;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
@@ -12,15 +14,20 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.python.DeviceMemory;
 import org.quorumsgd.python.ModelSize;
+import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.resources.Machine;
+import org.quorumsgd.resources.SparkSettings;
 import org.quorumsgd.vector.Slices;
 
 /**
  * The memory and local disk of a PyTorch model's agents. docs/pytorch.md gives the formula.
  *
  * @param machine that of the trial's executor, which stands for all
+ * @param gpu null on a CPU, and before the trial
  * @param statisticsBytes the buffers that training changes, which pass through the heap whole
  * @param codeBytes the user's code, with any values that were pickled into it
  * @param projects whether the optimiser takes a step of length 0 after each exchange, on a copy of its state
@@ -30,6 +37,7 @@ public record WorkerNeeds(
         Configuration configuration,
         ModelSize size,
         Machine machine,
+        @Nullable DeviceMemory gpu,
         double statisticsBytes,
         double codeBytes,
         boolean usesOwnOptimiser,
@@ -64,6 +72,7 @@ public record WorkerNeeds(
                     configuration,
                     size,
                     machine,
+                    null,
                     0,
                     0,
                     mayBeOwn && size.hasOptimiser(),
@@ -128,15 +137,39 @@ public record WorkerNeeds(
         return SENT_COPIES * (2 * statisticsBytes + codeBytes / granted.agents());
     }
 
-    /** Adds to the trial's peak a model under evaluation, and the vectors of optimisers that the trial does not run. */
     private double workerBytes(GrantedMemory granted) {
+        return size.workerBytes()
+                + rows.workerBytes()
+                + (size.onHost() ? bytesBeyondTrial() : 0)
+                + (machine.isDiskInMemory() ? diskBytes(granted) / granted.agents() : 0);
+    }
+
+    /** Returns a model under evaluation, and the vectors of optimisers that the trial does not run. */
+    private double bytesBeyondTrial() {
         double ofOptimiser = !usesOwnOptimiser() || projects
                 ? stateBytes() + 2 * vectorBytes()
                 : stateBytes() - (double) Float.BYTES * size.optimiserFloats();
-        return size.workerBytes()
-                + rows.workerBytes()
-                + (size.onHost() ? vectorBytes() + ofOptimiser : 0)
-                + (machine.isDiskInMemory() ? diskBytes(granted) / granted.agents() : 0);
+        return vectorBytes() + ofOptimiser;
+    }
+
+    /** Returns how many agents the GPUs of one executor hold, or of the driver in local mode. */
+    public int agentsOnGpus(SparkConf conf) {
+        return gpu == null
+                ? Integer.MAX_VALUE
+                : (int) Math.min(
+                        Integer.MAX_VALUE, GrantedCompute.workersOnGpus(conf, gpu.workers(bytesBeyondTrial())));
+    }
+
+    /** Returns whether that is fewer than all, so that it matters where the agents go. */
+    public boolean isLimitedByGpus(SparkConf conf) {
+        return agentsOnGpus(conf) < configuration.value(Keys.AGENTS);
+    }
+
+    /** Returns a line for {@code check} if the agents compute on a GPU. */
+    public Optional<String> gpuText() {
+        return Optional.ofNullable(gpu)
+                .map(memory ->
+                        "about " + text(memory.peakBytes() + bytesBeyondTrial()) + " of " + text(memory.totalBytes()));
     }
 
     /** Returns the files of an executor: two states of each agent, the quorum variable, a model under evaluation, and its share of the common vectors: old, new and being saved. */
@@ -173,11 +206,25 @@ public record WorkerNeeds(
                     "more than " + text(held) + " for the vectors of " + agents(granted)
                             + "; lower agents, use more machines, or freeze parameters");
         }
-        requireDisk(machine, disk, agents(granted), problems);
+        int fitting = agentsOnGpus(SparkSettings.current());
+        if (granted.agents() > fitting) {
+            problems.invalid(
+                    configuration,
+                    Keys.AGENTS,
+                    "at most " + fitting + (granted.local() ? "" : " for each executor") + ", because one takes "
+                            + gpuText().orElse("") + " on the GPU; a smaller micro_batch_size takes less");
+        }
+        int neighbours = granted.local() ? 1 : ClusterSize.mostOnAHost();
+        String whose = neighbours == 1 ? agents(granted) : neighbours + " executors on one host";
+        requireDisk(machine, neighbours * disk, whose, problems);
     }
 
     /** Returns a line if workers of this size may not fit into their machine, although their vectors do. Resident sizes count shared libraries many times. */
     public Optional<String> warning(GrantedMemory granted, double workerBytes) {
+        if (gpu != null && gpu.peakBytes() + bytesBeyondTrial() > gpu.totalBytes()) {
+            return Optional.of("The GPU's memory may be too little: an agent takes "
+                    + gpuText().orElse("") + ". A smaller micro_batch_size takes less");
+        }
         double all = granted.agents() * (workerBytes - LIBRARY_BYTES);
         return granted.inContainer() || all <= machine.memoryBytes()
                 ? Optional.empty()

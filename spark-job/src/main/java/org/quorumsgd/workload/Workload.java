@@ -156,6 +156,11 @@ public interface Workload {
         return Map.of();
     }
 
+    /** Returns the entries that the model adds to {@link Manifest#computing}. */
+    default Map<String, String> computing() {
+        return Map.of();
+    }
+
     /** Makes ready what computes the gradients in this JVM and tells in lines what that is; none for plain Java. */
     List<Notice> enable();
 

@@ -70,7 +70,7 @@ final class GpuBenchTest {
         assertThat(refused.code()).isEqualTo(2);
         assertThat(refused.out()).startsWith("Invalid directory: ").endsWith("unpack has put together)\n");
         assertThat(run(SCRIPT))
-                .isEqualTo(new Ended(2, "Invalid command: none (expected pack, unpack, run, stall or fit)\n"));
+                .isEqualTo(new Ended(2, "Invalid command: none (expected pack, unpack, run, stall, fit or models)\n"));
     }
 
     @Test

@@ -1,13 +1,17 @@
 package org.quorumsgd.workload;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.python.DeviceMemory;
 import org.quorumsgd.python.ModelSize;
 import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.resources.Machine;
@@ -33,6 +37,31 @@ final class WorkerNeedsTest {
                         "Invalid spark.executor.memoryOverhead: 384.0 MiB (expected at least 2650.0 MiB for the Python workers of 1 agent, and more for the activations);"
                                 + " Invalid spark.local.dir: 1000.0 MiB free in /local (expected at least 6400.0 MiB for the vectors of 1 agent)");
         assertThatCode(() -> admit("2650m", 6400, false)).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7000, 1, 1, 2",
+        "9000, 1, 0.25, 1",
+        "7700, 1, 1, 1",
+        "7000, 4, 1, 8",
+        "7000, 4, 0.5, 8",
+        "9000, 4, 0.5, 1"
+    })
+    void anExecutorHoldsTheAgentsThatFitIntoTheGpusOfItsTasks(double peakMib, int gpus, double amount, int agents) {
+        Configuration sgd = ConfigurationLoader.fromText(
+                "model.python = \"m.py:f\", data.path = t.csv, agents = 8, algorithm = local-sgd", "test", List.of());
+        SparkConf conf = new SparkConf(false)
+                .setMaster("yarn")
+                .set("spark.executor.cores", "8")
+                .set("spark.executor.resource.gpu.amount", Integer.toString(gpus))
+                .set("spark.task.resource.gpu.amount", Double.toString(amount));
+        Machine machine = new Machine(1e12, "/local", 1e12, false);
+        DeviceMemory gpu = new DeviceMemory(peakMib * MIB, 16000 * MIB);
+
+        WorkerNeeds needs = new WorkerNeeds(sgd, SIZE, machine, gpu, 0, 0, true, false, new MemoryEstimate(0, 0, 0));
+
+        assertThat(needs.agentsOnGpus(conf)).isEqualTo(agents);
     }
 
     @Test

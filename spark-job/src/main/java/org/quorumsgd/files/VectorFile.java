@@ -1,6 +1,7 @@
 package org.quorumsgd.files;
 
 import java.io.IOException;
+import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -11,6 +12,7 @@ import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.run.Npy;
 import org.quorumsgd.run.QuorumHash;
@@ -25,7 +27,27 @@ import org.quorumsgd.vector.Vector;
  * @param offset of its values in the file, in bytes
  */
 record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
-        implements StoredVector, FileVector.Source {
+        implements StoredVector, FileVector.Source, Serializable {
+
+    private record Address(HadoopFiles files, String file, long offset, int length) implements Serializable {
+        private Object readResolve() {
+            try {
+                Path path = new Path(file);
+                return new VectorFile(PlainFileSystem.of(path, files.configuration()), path, offset, length);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** A task gets the file's address, and reads it itself. */
+    private Object writeReplace() {
+        return new Address(
+                HadoopFiles.of(fileSystem.getConf()),
+                fileSystem.makeQualified(file).toString(),
+                offset,
+                length);
+    }
 
     /** Answers with the vector's hash. */
     static String write(FileSystem fileSystem, Path file, Vector vector) throws IOException {

@@ -197,9 +197,10 @@ public record Trial(
                                     workers(context, configuration) - 1,
                                     (worker, task) -> begin(worker, configuration, open, code, run))
                             .fetched();
-                } catch (ShardsLostException e) { // The executor has gone with the initial values.
+                } catch (ShardsLostException e) { // The executor has gone with the initial values, or is out of reach.
                     if (attempt == ATTEMPTS) {
-                        throw e;
+                        throw InvalidInputException.of("Invalid route from the driver to the executors: "
+                                + e.getMessage() + " (expected the driver to reach their spark.blockManager.port)");
                     }
                 }
             }

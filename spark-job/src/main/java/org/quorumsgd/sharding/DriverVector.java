@@ -14,7 +14,7 @@ import org.quorumsgd.vector.VectorStore;
 
 /**
  * A vector on the driver's disk, such as a model's initial or trained values. It lasts as long as it is reachable, even beyond its Spark context.
- * A closure or a broadcast carries only its address, and executors fetch its slices.
+ * A closure or a broadcast carries only its address, and executors fetch its slices through a {@link Relay}.
  */
 public final class DriverVector implements StoredVector, FileVector.Source, Serializable {
     private static final long serialVersionUID = 1;
@@ -74,7 +74,12 @@ public final class DriverVector implements StoredVector, FileVector.Source, Seri
         if (served == null || !served.context.equals(context)) {
             int group = context.newRddId();
             BlockManager blocks = context.env().blockManager();
-            served = new Served(context, offer(group, file));
+            Relays.open(context);
+            served = new Served(
+                    context,
+                    SliceRoom.FILES
+                            .during(() -> ShardedVector.leave(group, 0, file))
+                            .relayed());
             CLEANER.register(
                     this,
                     () -> blocks.removeBroadcast(new SliceId(group, 0).block().broadcastId(), false));

@@ -11,6 +11,7 @@ import org.apache.spark.SparkContext;
 import org.apache.spark.rpc.RpcCallContext;
 import org.apache.spark.scheduler.TaskScheduler;
 import org.apache.spark.scheduler.TaskSetManager;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.engine.Endpoint;
 import scala.collection.JavaConverters;
@@ -46,6 +47,12 @@ final class Mailboxes implements AutoCloseable {
     private volatile Stay stay = Stay.WHILE_NOBODY_WAITS;
 
     Mailboxes(SparkContext context) {
+        try { // A failure in `look` would end the looks unnoticed, and other jobs would starve.
+            var unused = waiting(context.taskScheduler());
+        } catch (LinkageError e) {
+            throw InvalidInputException.of("Invalid Spark for a sharded run: " + context.version()
+                    + " (expected one with the scheduler of Apache Spark, or placement = spread: " + e + ")");
+        }
         this.context = context;
         this.endpoint = new Endpoint(name, this::asked);
         var unused = looks.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);

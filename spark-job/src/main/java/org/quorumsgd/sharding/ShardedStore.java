@@ -1,5 +1,6 @@
 package org.quorumsgd.sharding;
 
+import java.io.Serializable;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -9,6 +10,8 @@ import java.util.stream.Stream;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.Origins;
 import org.quorumsgd.vector.SliceFunction;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
 
@@ -54,12 +57,28 @@ final class ShardedStore implements VectorStore {
         return workers.run(what, 1, task -> work.get()).get(0).answer();
     }
 
-    /** On the driver's disk, slice by slice. */
+    /** Each task reads its own slices of a stored vector that it can reach, such as a checkpoint's. Any other stays on the driver's disk. */
     @Override
     public Vector hold(Vector vector) {
-        return vector.length() == 0
-                ? vector
-                : workers.inDriver(() -> ShardedVector.leave(newGroups(1).get(0), 0, vector));
+        if (vector.length() == 0) {
+            return vector;
+        }
+        int group = newGroups(1).get(0);
+        if (!(vector instanceof StoredVector stored && vector instanceof Serializable)) {
+            return workers.inDriver(() -> ShardedVector.leave(group, 0, vector));
+        }
+        int tasks = workers.tasksFor(vector.length());
+        List<ShardTasks.Done<Integer>> done = workers.run("reading a checkpoint", tasks, task -> {
+            for (int slice = task; slice < Slices.count(stored.length()); slice += tasks) {
+                ShardedVector.leaveSlice(group, slice, stored.slice(slice));
+            }
+            return task;
+        });
+        return new ShardedVector(
+                group,
+                0,
+                vector.length(),
+                done.stream().map(ShardTasks.Done::holder).toList());
     }
 
     @Override

@@ -24,6 +24,7 @@ final class ShardedVector implements HeldVector, FileVector.Source {
     private final List<SliceBlocks.Holder> holders;
 
     private final @Nullable SlicePatches patches;
+    private final boolean isRelayed;
     private transient @Nullable WeakReference<float[]> fetched;
 
     /**
@@ -32,16 +33,22 @@ final class ShardedVector implements HeldVector, FileVector.Source {
      * @param holders take the slices in turn
      */
     ShardedVector(int group, int member, int length, List<SliceBlocks.Holder> holders) {
-        this(group, member, length, holders, null);
+        this(group, member, length, holders, null, false);
     }
 
     private ShardedVector(
-            int group, int member, int length, List<SliceBlocks.Holder> holders, @Nullable SlicePatches patches) {
+            int group,
+            int member,
+            int length,
+            List<SliceBlocks.Holder> holders,
+            @Nullable SlicePatches patches,
+            boolean isRelayed) {
         this.group = group;
         this.member = member;
         this.length = length;
         this.holders = holders;
         this.patches = patches;
+        this.isRelayed = isRelayed;
     }
 
     /** Leaves all slices of a vector in this JVM. */
@@ -76,7 +83,12 @@ final class ShardedVector implements HeldVector, FileVector.Source {
 
     /** Returns the same vector, whose holders also have these patches. */
     ShardedVector with(SlicePatches left) {
-        return left.isEmpty() ? this : new ShardedVector(group, member, length, holders, left);
+        return left.isEmpty() ? this : new ShardedVector(group, member, length, holders, left, false);
+    }
+
+    /** Returns the same vector of the driver, which executors pass on to each other if they want it {@link #inFile}. */
+    ShardedVector relayed() {
+        return new ShardedVector(group, member, length, holders, null, true);
     }
 
     @Override
@@ -106,6 +118,12 @@ final class ShardedVector implements HeldVector, FileVector.Source {
 
     @Override
     public FileVector inFile() {
+        return isRelayed && !holders.equals(List.of(SliceBlocks.Holder.here()))
+                ? Relays.fetch(group, new ShardedVector(group, member, length, holders))
+                : fromHolders();
+    }
+
+    private FileVector fromHolders() {
         return SliceFiles.here()
                 .adopted(block(0))
                 .orElseGet(() -> FileVector.filled(

@@ -1,5 +1,6 @@
 package org.quorumsgd.sharding;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,43 +14,65 @@ import org.quorumsgd.sharding.SliceBlocks.Holder;
  * sends it to one other at a time, so the copies double.
  */
 final class Relay {
+    enum Outcome {
+        COPIED,
+        SOURCE_FAILED,
+        /** The fetching executor has failed by itself, or its task was cancelled. */
+        GIVEN_UP
+    }
+
+    private record Transfer(Holder source, long begin) {}
+
     private final Holder driver;
     private final Predicate<String> isLost;
+    private final long longestNanos;
     private final List<Holder> holders = new ArrayList<>();
 
-    /** The source of each executor that is fetching. */
-    private final Map<Holder, Holder> sources = new HashMap<>();
+    /** By the executor that fetches. */
+    private final Map<Holder, Transfer> transfers = new HashMap<>();
 
-    Relay(Holder driver, Predicate<String> isLost) {
+    /** @param longest the time after which nobody waits for a transfer any longer */
+    Relay(Holder driver, Predicate<String> isLost, Duration longest) {
         this.driver = driver;
         this.isLost = isLost;
+        this.longestNanos = longest.toNanos();
     }
 
     /** Returns the source, which is the asker if it has a copy, or nothing if it has to ask again later. */
     synchronized Optional<Holder> source(Holder asker) {
         holders.removeIf(each -> isLost.test(each.executor()));
-        sources.keySet().removeIf(each -> each.equals(asker) || isLost.test(each.executor()));
+        transfers.remove(asker);
         if (holders.contains(asker)) {
             return Optional.of(asker);
         }
-        Optional<Holder> source = holders.isEmpty() && sources.isEmpty()
+        List<Holder> busy = busySources();
+        Optional<Holder> source = holders.isEmpty() && busy.isEmpty()
                 ? Optional.of(driver)
-                : holders.stream().filter(each -> !sources.containsValue(each)).findFirst();
-        source.ifPresent(each -> sources.put(asker, each));
+                : holders.stream().filter(each -> !busy.contains(each)).findFirst();
+        source.ifPresent(each -> transfers.put(asker, new Transfer(each, System.nanoTime())));
         return source;
     }
 
     /** Notes the end of a transfer. Nobody is sent again to a source that has failed. */
-    synchronized void ended(Holder asker, boolean hasCopy) {
-        Holder source = sources.remove(asker);
-        if (!hasCopy) {
-            holders.remove(source == null ? asker : source);
-        } else if (!holders.contains(asker)) {
+    synchronized void ended(Holder asker, Outcome outcome) {
+        Transfer transfer = transfers.remove(asker);
+        if (outcome == Outcome.SOURCE_FAILED) {
+            holders.remove(transfer == null ? asker : transfer.source);
+        } else if (outcome == Outcome.COPIED && !holders.contains(asker)) {
             holders.add(asker);
         }
     }
 
     synchronized boolean isBusy() {
-        return sources.keySet().stream().anyMatch(each -> !isLost.test(each.executor()));
+        return !busySources().isEmpty();
+    }
+
+    private List<Holder> busySources() {
+        return transfers.entrySet().stream()
+                .filter(each -> !isLost.test(each.getKey().executor()))
+                .map(Map.Entry::getValue)
+                .filter(transfer -> System.nanoTime() - transfer.begin < longestNanos)
+                .map(Transfer::source)
+                .toList();
     }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.engine.Endpoint;
 import org.quorumsgd.engine.LostExecutors;
+import org.quorumsgd.sharding.Relay.Outcome;
 import org.quorumsgd.sharding.SliceBlocks.Holder;
 import scala.reflect.ClassTag$;
 
@@ -23,6 +24,14 @@ final class Relays {
     private static final String NAME = "quorum-relays";
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration KEPT = Duration.ofMinutes(1);
+
+    /** An executor that is slower than this counts as stalled. */
+    private static final Duration LEAST_PATIENCE = Duration.ofSeconds(30);
+
+    private static final long LEAST_FLOATS_PER_SECOND = 5_000_000;
+
+    /** In place of an outcome. */
+    private static final String WANTS = "";
 
     /** One executor fetches one vector at a time. */
     private static final Object FETCHING = new Object();
@@ -45,12 +54,6 @@ final class Relays {
         }
     }
 
-    private enum Kind {
-        WANTS,
-        HAS,
-        LACKS
-    }
-
     private Relays(SparkContext context) {
         this.context = context;
     }
@@ -70,12 +73,14 @@ final class Relays {
         Copies of = copies.computeIfAbsent(
                 original,
                 first -> new Copies(
-                        new Relay(Holder.here(), executor -> LostExecutors.isLost(context, executor)),
+                        new Relay(
+                                Holder.here(),
+                                executor -> LostExecutors.isLost(context, executor),
+                                LEAST_PATIENCE.plusSeconds((Integer) message[5] / LEAST_FLOATS_PER_SECOND)),
                         context.newRddId()));
         freeLater(original, of, ++of.messages);
-        Kind kind = Kind.valueOf((String) message[0]);
-        if (kind != Kind.WANTS) {
-            of.relay.ended(asker, kind == Kind.HAS);
+        if (!message[0].equals(WANTS)) {
+            of.relay.ended(asker, Outcome.valueOf((String) message[0]));
             return new Object[0];
         }
         return of.relay
@@ -105,12 +110,13 @@ final class Relays {
         synchronized (FETCHING) {
             RpcEndpointRef driver = Endpoint.find(NAME);
             while (true) {
-                Object[] source = tell(driver, Kind.WANTS, group);
+                Object[] source = tell(driver, WANTS, group, original);
                 Optional<FileVector> fetched =
                         source.length == 0 ? Optional.empty() : from(source, driver, group, original);
                 if (fetched.isPresent()) {
                     return fetched.get();
                 }
+                SliceBlocks.endIfCancelled();
                 if (Thread.currentThread().isInterrupted()) {
                     throw new CancellationException("The task was cancelled");
                 }
@@ -125,15 +131,16 @@ final class Relays {
         int ofCopies = (Integer) source[0];
         Holder holder = new Holder((String) source[1], (String) source[2], (Integer) source[3]);
         boolean isDriver = holder.executor().equals("driver");
-        Kind result = Kind.LACKS;
+        Outcome result = Outcome.GIVEN_UP;
         try (FileVector file =
                 (isDriver ? original : new ShardedVector(ofCopies, 0, original.length(), List.of(holder))).inFile()) {
             if (!holder.equals(Holder.here())) {
                 SliceRoom.FILES.during(() -> ShardedVector.leave(ofCopies, 0, file));
             }
-            result = Kind.HAS;
+            result = Outcome.COPIED;
             return Optional.of(file.retain());
         } catch (ShardsLostException e) {
+            result = Outcome.SOURCE_FAILED;
             if (isDriver) {
                 throw e;
             }
@@ -141,7 +148,7 @@ final class Relays {
         } finally {
             boolean isInterrupted = Thread.interrupted(); // The others would otherwise wait for this transfer.
             try {
-                tell(driver, result, group);
+                tell(driver, result.name(), group, original);
             } finally {
                 if (isInterrupted) {
                     Thread.currentThread().interrupt();
@@ -150,9 +157,9 @@ final class Relays {
         }
     }
 
-    private static Object[] tell(RpcEndpointRef driver, Kind kind, int group) {
+    private static Object[] tell(RpcEndpointRef driver, String outcome, int group, ShardedVector original) {
         Holder here = Holder.here();
-        Object[] message = {kind.name(), group, here.executor(), here.host(), here.port()};
+        Object[] message = {outcome, group, here.executor(), here.host(), here.port(), original.length()};
         return driver.askSync(message, ClassTag$.MODULE$.apply(Object[].class));
     }
 }

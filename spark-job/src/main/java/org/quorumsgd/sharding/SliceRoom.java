@@ -52,11 +52,16 @@ record SliceRoom(double agentsBytes, boolean usesFiles) implements Serializable 
 
     /** Slices that the work leaves have this room. */
     <R> R during(Supplier<R> work) {
+        SliceRoom outer = CURRENT.get();
         CURRENT.set(this);
         try {
             return work.get();
         } finally {
-            CURRENT.remove();
+            if (outer == null) {
+                CURRENT.remove();
+            } else {
+                CURRENT.set(outer);
+            }
         }
     }
 

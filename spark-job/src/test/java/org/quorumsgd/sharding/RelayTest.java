@@ -2,12 +2,14 @@ package org.quorumsgd.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.sharding.Relay.Outcome;
 import org.quorumsgd.sharding.SliceBlocks.Holder;
 
 final class RelayTest {
@@ -16,7 +18,7 @@ final class RelayTest {
     private static final Holder B = holder("b");
 
     private final Set<String> lost = new HashSet<>();
-    private final Relay relay = new Relay(DRIVER, lost::contains);
+    private final Relay relay = new Relay(DRIVER, lost::contains, Duration.ofHours(1));
 
     private static Holder holder(String executor) {
         return new Holder(executor, "host", 1);
@@ -36,7 +38,7 @@ final class RelayTest {
                     served.add(asker);
                 });
             }
-            served.forEach(asker -> relay.ended(asker, true));
+            served.forEach(asker -> relay.ended(asker, Outcome.COPIED));
             waiting.removeAll(served);
             transfers.add(served.size());
         }
@@ -58,12 +60,22 @@ final class RelayTest {
     }
 
     @Test
-    void aSourceThatFailsIsNotAskedAgain() {
+    void nobodyWaitsForEverForAnExecutorThatStalls() {
+        Relay impatient = new Relay(DRIVER, lost::contains, Duration.ZERO);
+
+        assertThat(impatient.source(A)).contains(DRIVER);
+        assertThat(impatient.source(B)).contains(DRIVER);
+    }
+
+    @Test
+    void aSourceIsAskedAgainUnlessItHasFailed() {
         assertThat(relay.source(A)).contains(DRIVER);
-        relay.ended(A, true);
+        relay.ended(A, Outcome.COPIED);
         assertThat(relay.source(B)).contains(A);
 
-        relay.ended(B, false);
+        relay.ended(B, Outcome.GIVEN_UP);
+        assertThat(relay.source(B)).contains(A);
+        relay.ended(B, Outcome.SOURCE_FAILED);
 
         assertThat(relay.source(B)).contains(DRIVER);
     }

@@ -43,7 +43,7 @@ def pytest_configure(config: pytest.Config) -> None:
     if config.getoption("--stand-in"):
         import stand_in
 
-        stand_in.install()
+        stand_in.install(only_for="quorumsgd")
         os.environ.update(PYSPARK_PYTHON=stand_in.__file__, STAND_IN_DEVICE="cuda")
     if file := os.environ.pop("QUORUM_PASSED_TESTS", ""):
         config.pluginmanager.register(PassedTests(Path(file), f"{pyspark.__version__}{'-connect' * CONNECT}"))
@@ -52,6 +52,8 @@ def pytest_configure(config: pytest.Config) -> None:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     if not CONNECT:
         items[:] = [item for item in items if not item.get_closest_marker("connect_only")]
+    if config.getoption("--stand-in"):
+        items[:] = [item for item in items if not item.get_closest_marker("compiles")]
     for item in items:
         if item.get_closest_marker("long") and not item.get_closest_marker("timeout"):
             item.add_marker(pytest.mark.timeout(LONG_TEST_SECONDS))

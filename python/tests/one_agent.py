@@ -1,5 +1,6 @@
 """One agent in this process: the worker's own code, called as an executor calls it, on minibatches in a fixed order."""
 
+import copy
 import json
 import math
 import os
@@ -15,6 +16,7 @@ from quorumsgd.torch.service import Service
 from quorumsgd.torch.trial import joined
 
 POSITION, BUFFERS, GRADIENT = range(3)
+DEVICE = os.environ.get("STAND_IN_DEVICE", "cpu")
 
 
 def shapes_of(rows):
@@ -51,15 +53,20 @@ class Agent:
         self.service.building.adopt(self.layout)
         self.service.building.tables["training"] = table(self.rows)
         self.network = self.service.building.network
-        self.module, self.adapter = self.network.module, self.network.definition.adapter
-        self.service.vectors.copy(POSITION, joined(self.module, self.layout["parameters"]))
-        self.service.vectors.copy(BUFFERS, joined(self.module, self.layout["buffers"]))
+        self.adapter = self.network.definition.adapter
+        self.service.vectors.copy(POSITION, joined(self.network.module, self.layout["parameters"]))
+        self.service.vectors.copy(BUFFERS, joined(self.network.module, self.layout["buffers"]))
         self.service.vectors.zeros(GRADIENT, len(self.service.vectors.values(POSITION)))
         if self.layout.get("scalesLoss"):
             self.service.vectors.copy(BUFFERS, functional.pad(self.service.vectors.values(BUFFERS), (0, 2)))
 
+    @property
+    def module(self):
+        """On the host, where tests compare it."""
+        return self.network.module if DEVICE == "cpu" else copy.deepcopy(self.network.module).cpu()
+
     def worker(self):
-        service = Service(os.environ.get("STAND_IN_DEVICE", "cpu"), 1)
+        service = Service(DEVICE, 1)
         service.building.build(*self._build)
         return service
 

@@ -168,6 +168,10 @@ def _roughly(name, compute):
     return result
 
 
+def _count(values, *args, **kwargs):
+    return torch.histc(values.double(), *args, **kwargs).to(values.dtype)
+
+
 def _drawing(compute):
     of_host = torch.get_rng_state()
     torch.set_rng_state(_generator.get_state())
@@ -193,6 +197,8 @@ class _Mode(TorchDispatchMode):
             _require_one_side(name, inputs, places, writes)
             if name in _READS:
                 _wait()
+            if name == "histc":  # Only CUDA counts whole numbers.
+                compute = functools.partial(_count, *args, **kwargs)
             if name in _NOT_DETERMINISTIC:
                 compute = functools.partial(_roughly, name, compute)
         draws = DEVICE in (*places, _state.wanted) and torch.Tag.nondeterministic_seeded in func.tags
@@ -297,9 +303,11 @@ def _autocast(self, device_type, dtype=None, *args, _init=torch.autocast.__init_
     _init(self, device_type, dtype, *args, **kwargs)
 
 
-def install():
+def install(only_for=""):
+    """Only the package `only_for` finds the GPU, if one is named. A test's references then stay on the CPU."""
     import torch._dynamo  # It lists PyTorch's own functions when it is imported.
 
+    torch.utils._device._device_constructors()  # So does `with torch.device("meta")`, when it is first used.
     _generator.seed()
     for name in _FACTORIES + _LIKE:
         setattr(torch, name, _factory(getattr(torch, name), name in _LIKE or "tensor" in name))
@@ -308,14 +316,16 @@ def install():
     Tensor.device = property(lambda self: CUDA if place(self) == DEVICE else _real_device(self))
     Tensor.is_cuda = property(lambda self: place(self) == DEVICE)
     Tensor.is_cpu = property(lambda self: self.device == CPU)
-    Tensor.to, Tensor.pin_memory, Tensor.numpy, Tensor.tolist = _to, _pin_memory, _numpy, _tolist
+    for method in (_to, _pin_memory, _numpy, _tolist):
+        method.__name__ = method.__name__[1:]  # A subclass's __torch_function__ goes by it.
+        setattr(Tensor, method.__name__, method)
     Tensor.cpu = lambda self: _to(self, CPU)
     Tensor.cuda = lambda self, device=None, non_blocking=False: _to(self, CUDA, non_blocking=non_blocking)
     Tensor.type_as = lambda self, other: _to(self, other)
     torch.autocast.__init__ = _autocast
     torch.accelerator.current_accelerator = lambda check_available=False: None
     vars(torch.cuda).update(
-        is_available=lambda: True,
+        is_available=lambda: sys._getframe(1).f_globals["__name__"].startswith(only_for),
         init=_use,
         device_count=lambda: 1,
         current_device=lambda: 0,
@@ -335,7 +345,8 @@ def install():
         empty_cache=lambda: memory.reserve(memory.allocated),
     )
     torch.cuda.waits = waits  # for the functions of a model, which cannot import this file
-    _Mode().__enter__()
+    _state.mode = _Mode()  # PyTorch crashes in repr() if nothing else refers to it.
+    _state.mode.__enter__()
 
 
 if __name__ == "__main__":

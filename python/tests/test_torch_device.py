@@ -11,11 +11,14 @@ from pathlib import Path
 
 import lightning
 import numpy as np
+import pandas as pd
 import pytest
 import torch
 import troubled
 from conftest import ROOT
+from sklearn.datasets import load_digits
 from test_torch_cluster import play
+from test_torch_commands import CLUSTER, quorum
 from torch import nn
 from torch.nn import functional
 from torch_models import digits
@@ -26,6 +29,8 @@ from quorumsgd.torch import from_lightning, from_transformers
 STAND_IN = str(Path(__file__).with_name("stand_in.py"))
 BENCHMARKS = ROOT / "benchmarks" / "gpu"
 SHORT = {"agents": 2, "batch_size": 8, "epochs": 3}
+# By default, so short a fit exchanges after every step.
+LONG_ROUNDS = {"agents": 2, "batch_size": 8, "rounds": 2, "coupling_period": 6}
 MIB = 1 << 20
 
 
@@ -71,10 +76,7 @@ def ordinary(spark, directory, *names):
         assert fitted.history.train_loss.iloc[-1] < 0.9 * fitted.history.train_loss.iloc[0], name
         assert (len(inexact), manifest(fitted)["bit_exact"]) == ((1, False) if name in ("vgg", "unet") else (0, True))
         assert len(fitted.transform(models.table(spark)).select("prediction").dropna().collect()) == models.ROWS
-        # By default, so short a fit exchanges after every step.
-        longer = QuorumTorch(
-            **noting_waits(parts, directory / name), agents=2, batch_size=8, rounds=2, coupling_period=6
-        )
+        longer = QuorumTorch(**noting_waits(parts, directory / name), **LONG_ROUNDS)
         assert not (lines := waits_within_rounds(longer.fit(models.table(spark)), directory / name)), (name, lines)
 
 
@@ -85,10 +87,14 @@ def images(spark, directory):
 
 
 def texts(spark, directory):
-    """Tensor cores are asked for by keywords, and by the arguments that a driver without a GPU can make."""
+    ordinary(spark, directory, "bert", "llama")
+    tensor_cores(spark, directory)
+
+
+def tensor_cores(spark, directory):
+    """They are asked for by keywords, and by the arguments that a driver without a GPU can make."""
     from transformers import TrainingArguments
 
-    ordinary(spark, directory, "bert", "llama")
     models, args = gpu_models(), TrainingArguments(str(directory), bf16=True, use_cpu=True)
     parts = from_transformers(models.bert()["model"], models.tokenizer(), args=args, tf32=True)
 
@@ -130,26 +136,82 @@ class Hooked(lightning.LightningModule):
         return torch.optim.SGD(self.parameters(), 0.01)
 
 
-def habits(spark, directory):
-    """Shared buffers, predictions on the host, a resume, and a hook of Lightning that uses NumPy."""
-    rows, mistake = gpu_models().table(spark), directory / "mistake"
+def classifier(**parts):
+    return {
+        "model": lambda: nn.Linear(192, 3),
+        "loss": lambda module, rows: functional.cross_entropy(module(rows["pixels"]), rows["label"]),
+        "predict": lambda module, rows: module(rows["pixels"]),
+    } | parts
+
+
+def assert_agrees_with_the_cpu(spark, settings, **on_gpu):
+    rows = gpu_models().table(spark)
+    found, expected = QuorumTorch(**settings, **on_gpu).fit(rows), QuorumTorch(**settings, device="cpu").fit(rows)
+    assert b"stand-in" in found.run_file("agents.csv")
+    for name in ("train_loss", "gradient_norm"):
+        assert found.history[name].tolist() == pytest.approx(expected.history[name].tolist(), abs=1e-4)
+    assert found.metrics == pytest.approx(expected.metrics, abs=1e-4)
+
+
+def shared_buffers_and_a_resume(spark, directory):
+    mistake = directory / "mistake"
 
     def loss(module, rows):
         misplaced = torch.ones(3) if rows.step == 10 and mistake.exists() else 0
         return functional.cross_entropy(module(rows["pixels"]) + misplaced, rows["label"])
 
-    parts = {"model": masked, "loss": loss, "predict": lambda module, rows: module(rows["pixels"]).cpu()}
-    keys = SHORT | {"output_dir": directory / "runs", "resume": "night", "checkpoint_every_rounds": 1}
+    settings = classifier(model=masked, loss=loss, placement="sharded") | SHORT
+    keys = {"output_dir": directory / "runs", "resume": "night", "checkpoint_every_rounds": 1}
     mistake.touch()
     with pytest.raises(TrainingError, match="Expected all tensors to be on the same device"):
-        QuorumTorch(**parts, **keys, placement="sharded").fit(rows)
+        QuorumTorch(**settings, **keys).fit(gpu_models().table(spark))
     mistake.unlink()
-    hooked = from_lightning(Hooked, lambda rows: (rows["pixels"], rows["label"]))
+    assert_agrees_with_the_cpu(spark, settings, **keys)
 
-    for one, more in ((parts, keys | {"placement": "sharded"}), (hooked, SHORT)):
-        on_gpu, on_cpu = QuorumTorch(**one, **more).fit(rows), QuorumTorch(**one, **SHORT, device="cpu").fit(rows)
-        assert on_gpu.metrics == pytest.approx(on_cpu.metrics, abs=1e-3)
-        assert b"stand-in" in on_gpu.run_file("agents.csv")
+
+def predictions_on_the_host(spark, directory):
+    """With Quorum's own optimiser, and agents that send their parameters to the driver."""
+    own = {"optimiser_name": "adamw", "learning_rate_initial": 0.01, "gradient_clip_norm": 1, "placement": "spread"}
+    assert_agrees_with_the_cpu(spark, classifier(predict=lambda m, rows: m(rows["pixels"]).cpu()) | SHORT | own)
+
+
+def a_hook_with_numpy(spark, directory):
+    assert_agrees_with_the_cpu(spark, from_lightning(Hooked, lambda rows: (rows["pixels"], rows["label"])) | SHORT)
+
+
+def habits(spark, directory):
+    for habit in (shared_buffers_and_a_resume, predictions_on_the_host, a_hook_with_numpy):
+        habit(spark, directory)
+
+
+def steered_momentum(spark, directory):
+    parts = classifier(optimizer=lambda module: torch.optim.SGD(module.parameters(), momentum=0.5))
+    assert_agrees_with_the_cpu(spark, parts | SHORT)
+
+
+def a_held_agent(spark, directory):
+    """From a million parameters on, an agent's state stays in its worker."""
+    parts = classifier(model=lambda: nn.Sequential(nn.Linear(192, 6000), nn.Linear(6000, 3)))
+    estimator = QuorumTorch(**noting_waits(parts, directory / "waits"), **LONG_ROUNDS)
+    assert not (lines := waits_within_rounds(estimator.fit(gpu_models().table(spark)), directory / "waits")), lines
+
+
+def a_late_operator(spark, directory):
+    def loss(module, rows):
+        scores = module(rows["pixels"])
+        if rows.step == 5:
+            scores = scores + functional.adaptive_avg_pool2d(scores[None], 2).mean()
+        return functional.cross_entropy(scores, rows["label"])
+
+    fitted = QuorumTorch(**classifier(loss=loss), **SHORT).fit(gpu_models().table(spark))
+
+    assert len([each for each in fitted.warnings if "adaptive_avg_pool2d_backward_cuda" in each]) == 1
+    assert not manifest(fitted)["bit_exact"]
+
+
+def steps(spark, directory):
+    for kind in (steered_momentum, a_held_agent, a_late_operator):
+        kind(spark, directory)
 
 
 def crowded(spark, directory):
@@ -181,6 +243,7 @@ def crowded(spark, directory):
         pytest.param(images, {}, marks=pytest.mark.long),
         (texts, {}),
         (habits, {}),
+        pytest.param(steps, {}, marks=pytest.mark.long),
         pytest.param(
             crowded,
             {"spark.executorEnv.STAND_IN_BYTES": 42 * MIB, "spark.task.resource.gpu.amount": 0.5},
@@ -194,6 +257,30 @@ def test_a_fit_on_gpus(scenario, more, tmp_path):
     settings = {f"spark.{kind}.resource.gpu.amount": 1 for kind in ("worker", "executor", "task")}
 
     play(scenario, settings | {"spark.worker.resource.gpu.discoveryScript": str(tmp_path / "gpus")} | more, tmp_path)
+
+
+@pytest.mark.long
+def test_the_command_line_agrees_with_the_cpu(tmp_path):
+    pixels, labels = load_digits(return_X_y=True)
+    pd.DataFrame({"pixels": list(pixels[:200]), "label": labels[:200]}).to_parquet(tmp_path / "rows.parquet")
+    (tmp_path / "line.py").write_text(
+        "import torch\n"
+        "def parts():\n"
+        "    loss = lambda model, rows: torch.nn.functional.cross_entropy(model(rows['pixels'] / 16), rows['label'])\n"
+        "    return {'model': lambda: torch.nn.Linear(64, 10), 'loss': loss}\n"
+    )
+    (tmp_path / "run.conf").write_text(
+        'model.python = "line.py:parts", data.path = rows.parquet, optimiser.name = nesterov\n'
+        "agents = 2, batch-size = 8, rounds = 2, coupling.period = 2, probe.every-epochs = 0\n"
+    )
+    gpus = [*CLUSTER, "--conf", f"spark.pyspark.python={STAND_IN}"]
+
+    quorum(tmp_path, "train", "run.conf", "--run-id", "gpu", "--set", "python.device=cuda", spark=gpus)
+    quorum(tmp_path, "train", "run.conf", "--run-id", "cpu")
+
+    found, expected = (json.loads((tmp_path / "runs" / run / "summary.json").read_text()) for run in ("gpu", "cpu"))
+    assert all("stand-in" in each for each in pd.read_csv(tmp_path / "runs/gpu/agents.csv").device)
+    assert found["validation_loss"] == pytest.approx(expected["validation_loss"], abs=1e-4)
 
 
 @pytest.mark.long

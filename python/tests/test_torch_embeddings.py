@@ -5,7 +5,7 @@ import math
 import numpy as np
 import pytest
 import torch
-from one_agent import BUFFERS, GRADIENT, POSITION, Agent
+from one_agent import BUFFERS, DEVICE, GRADIENT, POSITION, Agent
 from torch import nn
 from torch.utils.checkpoint import checkpoint
 
@@ -85,7 +85,7 @@ def gradients(parts, behaviour, clips):
         if clips:
             service.vectors.scale(GRADIENT, 0.5)
         flat = service.vectors.flat(GRADIENT)
-        values = torch.cat([part.ravel() for part in flat.parts])
+        values = torch.cat([part.ravel() for part in flat.parts or [flat.values]])
         found.append((values, math.sqrt(service.vectors.dot(GRADIENT, GRADIENT)), flat.unused))
     return found, bool(flat.tables)
 
@@ -96,7 +96,8 @@ def test_gradients_and_norms_are_those_of_autograd(use, clips):
     (found, is_by_rows), (expected, _) = gradients(USES[use], 7, clips), gradients(USES[use], 6, clips)
 
     assert is_by_rows == (
-        use not in ("by frequency", "by keyword", "hook", "late hook", "own forward", "micro-batches")
+        DEVICE == "cpu"
+        and use not in ("by frequency", "by keyword", "hook", "late hook", "own forward", "micro-batches")
     )
     for (values, norm, unused), (other_values, other_norm, other_unused) in zip(found, expected, strict=True):
         torch.testing.assert_close(values, other_values, rtol=1e-5, atol=1e-8)

@@ -14,7 +14,7 @@ import peft
 import pytest
 import torch
 import transformers as hf
-from one_agent import Agent
+from one_agent import DEVICE, Agent
 from PIL import Image
 
 from quorumsgd.torch import from_transformers, preparation
@@ -222,7 +222,7 @@ class InOrder(hf.Trainer):
 
 
 def training_arguments(directory, **stated):
-    return hf.TrainingArguments(directory, save_strategy="no", use_cpu=True, disable_tqdm=True, **stated)
+    return hf.TrainingArguments(directory, save_strategy="no", use_cpu=DEVICE == "cpu", disable_tqdm=True, **stated)
 
 
 def by_trainer(task, module, args):
@@ -312,13 +312,13 @@ def test_groups_of_similar_length_compute_fewer_tokens_and_the_same_result(name,
     for narrowest in (padding.NARROWEST, 0):
         monkeypatch.setattr(padding, "NARROWEST", narrowest)
         agent, tokens = task.agent(model, **STEADY), []
-        embedding = agent.module.get_input_embeddings()
+        embedding = agent.network.module.get_input_embeddings()
         embedding.register_forward_pre_hook(lambda _, inputs, seen=tokens: seen.append(inputs[0].numel()))
         agent.train()
         results.append((agent, sum(tokens)))
 
     (whole, padded), (divided, computed) = results
-    assert computed < 0.85 * padded
+    assert computed < 0.85 * padded if DEVICE == "cpu" else computed == padded
     require_same(divided.module, whole.module, model())
     if name == "numbers":
         torch.testing.assert_close(*(torch.tensor(a.transform(task.columns)["prediction"]) for a in (divided, whole)))

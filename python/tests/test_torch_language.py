@@ -15,7 +15,7 @@ import tokenizers
 import torch
 import transformers as hf
 import trl
-from one_agent import Agent
+from one_agent import DEVICE, Agent
 from test_torch_huggingface import STEADY, require_same
 
 from quorumsgd.torch import from_transformers
@@ -102,8 +102,8 @@ ASSISTANT = {"assistant_only_loss": True}
 
 
 def sft_config(directory, **stated):
-    usual = {"save_strategy": "no", "use_cpu": True, "disable_tqdm": True, "bf16": False, "report_to": "none"}
-    return trl.SFTConfig(str(directory), **usual | STEADY | stated)
+    usual = {"save_strategy": "no", "disable_tqdm": True, "bf16": False, "report_to": "none"}
+    return trl.SFTConfig(str(directory), use_cpu=DEVICE == "cpu", **usual | STEADY | stated)
 
 
 def by_sft_trainer(module, words, columns, args):
@@ -292,13 +292,13 @@ def test_with_an_sft_config_a_token_may_span_prompt_and_completion(tmp_path):
 def test_a_prompt_gives_way_only_to_an_answer_that_needs_the_room(keywords, behaviour, prompts, tmp_path, monkeypatch):
     parts = from_transformers(llama(tmp_path), tokenizer(), **keywords)
     agent, seen = Agent(parts, {"text": ASKED, "label": ANSWERS}, behaviour), []
-    generate = agent.module.generate
+    generate = agent.network.module.generate
 
     def endless(input_ids, max_new_tokens, **options):
         seen.append(tokenizer().decode(input_ids[0, 1:]))
         return generate(input_ids, max_new_tokens=max_new_tokens, min_new_tokens=max_new_tokens, **options)
 
-    monkeypatch.setattr(agent.module, "generate", endless)
+    monkeypatch.setattr(agent.network.module, "generate", endless)
     agent.transform({"text": [" ".join(f"w{each}" for each in range(22))]})
 
     assert seen == [" ".join(f"w{each}" for each in numbers) for numbers in prompts]

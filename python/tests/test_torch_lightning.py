@@ -1,6 +1,7 @@
 """LightningModules beside Lightning's real Trainer, without Spark."""
 
 import dataclasses
+import pickle
 import re
 import sys
 from typing import NamedTuple
@@ -15,7 +16,7 @@ from torch import nn
 from torch.nn import functional
 from torch.optim import lr_scheduler
 
-from quorumsgd.torch import from_lightning
+from quorumsgd.torch import from_lightning, pickling
 from quorumsgd.torch.rejection import RejectedError
 
 X = torch.randn(48, 6, generator=torch.Generator().manual_seed(0))
@@ -128,7 +129,7 @@ class Collecting(Plain):
     def validation_step(self, batch, batch_idx):
         self.outputs.append(self(batch[0]))
         self.labels.append(batch[1])
-        self.counts.add_(batch[1].bincount(minlength=3))
+        self.counts.add_(batch[1].bincount(minlength=3).cpu())
         self.accuracy.update(self.outputs[-1], batch[1])
 
     def on_validation_epoch_end(self):
@@ -189,6 +190,14 @@ class Named(NamedTuple):
 class Fields:
     x: torch.Tensor
     y: torch.Tensor
+
+
+def test_a_dataclass_keeps_the_fields_that_lightning_moves_to_the_device():
+    @dataclasses.dataclass
+    class Local:
+        x: int
+
+    assert dataclasses.asdict(pickle.loads(pickling.dumps(Local(1)))) == {"x": 1}
 
 
 @pytest.mark.parametrize(

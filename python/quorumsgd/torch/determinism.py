@@ -1,10 +1,24 @@
 """PyTorch's deterministic algorithms, which a GPU uses only if it is asked to."""
 
+from collections.abc import Callable
+from typing import TypeVar
+
 import torch
 
+from quorumsgd.torch.rejection import RejectedError
 
-def require(*, warn_only: bool) -> None:
-    torch.use_deterministic_algorithms(True, warn_only=warn_only)
+T = TypeVar("T")
+
+# The operator for whose sake this process does without them.
+operator: str | None = None
+_may_give_up = False
+
+
+def require(mode: str) -> None:
+    """`mode` is strict, warn, or auto, which is strict until an operator forbids it."""
+    global operator, _may_give_up
+    operator, _may_give_up = None, mode == "auto"
+    torch.use_deterministic_algorithms(True, warn_only=mode == "warn")
 
 
 def give_up() -> None:
@@ -12,5 +26,25 @@ def give_up() -> None:
     torch.use_deterministic_algorithms(False)
 
 
-def refused_operator(error: BaseException) -> str | None:
+def allowing(work: Callable[[], T], undo: Callable[[], None] = lambda: None) -> T:
+    """Returns the result of `work`, which is undone and repeated if it meets such an operator."""
+    global operator
+    try:
+        return work()
+    except RuntimeError as error:
+        if not (_may_give_up and (refused := _refused_operator(error))):
+            raise
+    operator = refused
+    give_up()
+    undo()
+    return work()
+
+
+def explained(error: BaseException) -> BaseException:
+    """Returns a rejection in place of PyTorch's refusal of an operator, and any other error as it is."""
+    expected = "one with a deterministic form on this device; python.reproducible = false allows others"
+    return RejectedError("operator", refused, expected) if (refused := _refused_operator(error)) else error
+
+
+def _refused_operator(error: BaseException) -> str | None:
     return str(error).split()[0] if "does not have a deterministic implementation" in str(error) else None

@@ -108,7 +108,7 @@ class WriteGuard:
         """Evenly spaced coordinates, of shape (parameters, samples)."""
         starts = torch.tensor([0, *accumulate(self._lengths[:-1])])
         offsets = (torch.tensor(self._lengths)[:, None] - 1) * torch.arange(_SAMPLES) // (_SAMPLES - 1)
-        return (starts[:, None] + offsets).to(self._parameters[0].device)
+        return (starts[:, None] + offsets).to(self._parameters[0].device, non_blocking=True)
 
     @contextmanager
     def postponing(self) -> Iterator[None]:

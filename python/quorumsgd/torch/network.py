@@ -4,6 +4,7 @@ import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from functools import partial
 from operator import attrgetter
 from typing import Any
 
@@ -11,7 +12,7 @@ import pyarrow as pa
 import torch
 from torch import Tensor
 
-from quorumsgd.torch import since, state
+from quorumsgd.torch import determinism, since, state
 from quorumsgd.torch.definition import Definition, seed_all
 from quorumsgd.torch.embeddings import Embeddings
 from quorumsgd.torch.empty_means import EmptyMeans
@@ -200,7 +201,10 @@ class Network:
             gradient.forget()
         self.load(parameters, buffers, training=True)
         backward = self._scaled_backward if self.scales_loss else self.backward
-        loss = self.guard.step(parameters.values, lambda: backward(rows, key), lambda: self._undo(rows))
+        step, undo = partial(backward, rows, key), partial(self._undo, rows)
+        if self.device.type != "cpu":
+            step = partial(determinism.allowing, step, undo)
+        loss = self.guard.step(parameters.values, step, undo)
         self._collect(rows, parameters, buffers, gradient)
         return loss
 

@@ -12,6 +12,8 @@ from quorumsgd.torch.rejection import RejectedError
 WAITING = "waiting_for_data"
 # The share of the tokens that have been cut off, and that of the prompts which have lost their end. It knows these too.
 CUT_TOKENS, CUT_PROMPTS = "cut_tokens", "cut_prompts"
+# The beginning of a name that ends in an operator without a deterministic form.
+NONDETERMINISTIC = "nondeterministic "
 _MOST = 50
 
 
@@ -42,6 +44,9 @@ class Notes:
             self._sums[name] = total + value * weight, before + weight
         if len(self._sums) > _MOST:
             raise RejectedError("number of the loss's parts", len(self._sums), f"at most {_MOST}")
+
+    def clear(self) -> None:
+        self._sums = {}
 
     def take(self) -> dict[str, tuple[float, float]]:
         """Returns each sum with its weight, and begins anew."""

@@ -1,5 +1,6 @@
 """Pickles the user's functions for the workers."""
 
+import dataclasses
 import importlib
 import io
 import sys
@@ -11,6 +12,9 @@ from pyspark.cloudpickle import CloudPickler  # type: ignore[attr-defined]
 
 from quorumsgd.torch import live_classes
 
+# They are compared by identity. The cloudpickle of Spark 3.5 copies them, which leaves a dataclass without fields.
+_MARKERS = {id(getattr(dataclasses, name)): name for name in ("MISSING", "_FIELD", "_FIELD_CLASSVAR", "_FIELD_INITVAR")}
+
 
 class _Pickler(CloudPickler):
     def reducer_override(self, obj: Any) -> Any:
@@ -18,6 +22,8 @@ class _Pickler(CloudPickler):
         # save. It tries as soon as a function uses `torch` and, anywhere, a name such as `classes`.
         if isinstance(obj, ModuleType) and type(obj) is not ModuleType and sys.modules.get(obj.__name__) is obj:
             return importlib.import_module, (obj.__name__,)
+        if id(obj) in _MARKERS:
+            return getattr, (dataclasses, _MARKERS[id(obj)])
         # The value becomes part of the model, which outlives the session.
         if isinstance(obj, Broadcast):
             return SimpleNamespace, (), {"value": obj.value}

@@ -38,9 +38,8 @@ def main() -> None:
                 _start_again(requests, answers)
         _serve(requests, answers)
     except BaseException as error:
-        if "does not have a deterministic implementation" in str(error):
-            expected = "one with a deterministic form on this device; python.reproducible = false allows others"
-            error = RejectedError("operator", str(error).split()[0], expected)
+        if determinism := sys.modules.get("quorumsgd.torch.determinism"):  # It needs PyTorch, which may be missing.
+            error = determinism.explained(error)
         report = {"invalid": str(error)} if isinstance(error, RejectedError) else {"traceback": _traceback(error)}
         # The executor reads the report only after it has written its calls, and both may exceed their pipes.
         threading.Thread(target=requests.read, daemon=True).start()

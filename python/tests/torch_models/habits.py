@@ -78,7 +78,8 @@ def _clipping(model):
 
 
 def _bags(model, rows):
-    return model(torch.cat(rows["words"]), torch.tensor([0, *map(len, rows["words"][:-1])]).cumsum(0))
+    offsets = torch.tensor([0, *map(len, rows["words"][:-1])], device=rows.device).cumsum(0)
+    return model(torch.cat(rows["words"]), offsets)
 
 
 def _mostly_ignored(model, rows):

@@ -19,15 +19,12 @@ class Service:
     """One model with its rows and vectors. `build` comes first, and then `trial` or `adopt`."""
 
     def __init__(self, device: str, threads: int, determinism: str = "auto", processes: int = 0) -> None:
-        """A device such as `cuda?` becomes the CPU on a machine without it.
-
-        `determinism` is strict, warn, off, or auto, which is strict unless the trial meets an operator that forbids it.
-        """
+        """`determinism` is off, or a mode of `require`. A device such as `cuda?` becomes the CPU where it is missing."""
         self.vectors = Vectors(_device(device))
         torch.set_num_threads(threads)
         if self.vectors.device.type != "cpu" and determinism != "off":
-            require(warn_only=determinism == "warn")
-        self.building = Building(self.vectors, processes, is_strict=determinism == "strict")
+            require(determinism)
+        self.building = Building(self.vectors, processes)
         self.rounds = Rounds(self.vectors, self.building)
         self.gradients = Gradients(self.vectors, self.building, self.rounds)
         self.updates = Updates(self.vectors, self.building, self.rounds)

@@ -28,9 +28,9 @@ class Building:
 
     network: Network
 
-    def __init__(self, vectors: Vectors, processes: int, *, is_strict: bool = False) -> None:
-        """`processes` run the user's `prepare`. A strict trial refuses operators without a deterministic form."""
-        self._vectors, self.processes, self._is_strict = vectors, processes, is_strict
+    def __init__(self, vectors: Vectors, processes: int) -> None:
+        """`processes` run the user's `prepare`."""
+        self._vectors, self.processes = vectors, processes
         self._build: partial[Definition] | None = None
         self._tries_default_optimizer = False
         # The steps of the run, and those of an epoch.
@@ -102,7 +102,6 @@ class Building:
             lambda: self._tried(self._unused_definition()),
             device,
             batch_size,
-            is_strict=self._is_strict,
         )
         self.definition = self.network.definition
         return findings

@@ -1,9 +1,11 @@
 """Evaluates a model and computes its predictions."""
 
+from functools import partial
+
 import pyarrow as pa
 from torch import Tensor
 
-from quorumsgd.torch import evaluation, predictions
+from quorumsgd.torch import determinism, evaluation, predictions
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.notes import Notes
 from quorumsgd.torch.rows import Table
@@ -37,20 +39,24 @@ class Inference:
 
     def evaluate(self, name: str, batch_size: int, key: int) -> tuple[float, int, int, dict[str, tuple[float, float]]]:
         """Returns the sums of an evaluation, and the parts of its loss."""
-        notes, table = Notes(), self._building.tables[name]
-        return *evaluation.sums(self._building.network, table, batch_size, key, notes), notes.take()
+        notes = Notes()
+        sums = partial(evaluation.sums, self._building.network, self._building.tables[name], batch_size, key, notes)
+        return *determinism.allowing(sums, notes.clear), notes.take()
 
     def early_metrics(self, name: str, batch_size: int, key: int) -> dict[str, tuple[float, float]]:
-        found = evaluation.early_metrics(self._building.network, self._building.tables[name], batch_size, key)
+        network, table = self._building.network, self._building.tables[name]
+        found = determinism.allowing(lambda: evaluation.early_metrics(network, table, batch_size, key))
         return {name: (value, 1) for name, value in found.items()}
 
     def metrics(self, name: str, batch_size: int, key: int) -> dict[str, float]:
-        return evaluation.metrics(self._building.network, self._building.tables[name], batch_size, key)
+        network, table = self._building.network, self._building.tables[name]
+        return determinism.allowing(lambda: evaluation.metrics(network, table, batch_size, key))
 
     def predict(self, stream: bytes, batch_size: int, schema_stream: bytes | None) -> bytes:
         """Returns the predictions for some rows. Without a schema, the first minibatch decides their types."""
         schema = None if schema_stream is None else pa.ipc.open_stream(schema_stream).schema
-        results = predictions.of(self._building.network, Table().add(stream).minibatches(batch_size), schema)
+        network, table = self._building.network, Table().add(stream)
+        results = determinism.allowing(lambda: predictions.of(network, table.minibatches(batch_size), schema))
         sink = pa.BufferOutputStream()
         with pa.ipc.new_stream(sink, results[0].schema) as writer:
             for result in results:

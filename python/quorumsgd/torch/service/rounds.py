@@ -1,7 +1,8 @@
 """What a worker keeps over the steps of a round: its sums, and the time of its exchange."""
 
-from quorumsgd.torch import since
+from quorumsgd.torch import determinism, since
 from quorumsgd.torch.clock import ExchangeClock
+from quorumsgd.torch.notes import NONDETERMINISTIC
 from quorumsgd.torch.service.building import Building
 from quorumsgd.torch.sums import DeviceSums, Sums, Totals
 from quorumsgd.torch.vectors import Operand, Vectors
@@ -41,7 +42,8 @@ class Rounds:
         return totals
 
     def notes(self) -> dict[str, tuple[float, float]]:
-        return self._building.network.notes.take()
+        met = {NONDETERMINISTIC + determinism.operator: (1.0, 1.0)} if determinism.operator else {}
+        return self._building.network.notes.take() | met
 
     def begin_move(self) -> None:
         self.clock.begin_move()

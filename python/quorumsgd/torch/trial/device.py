@@ -21,13 +21,11 @@ _CONTEXT_BYTES = 1 << 30
 _FURTHER_VECTORS = 2
 
 
-def run(
-    trial: Trial[T], build: Callable[[], Definition], device: torch.device, batch_size: int, *, is_strict: bool
-) -> tuple[T, Findings]:
+def run(trial: Trial[T], build: Callable[[], Definition], device: torch.device, batch_size: int) -> tuple[T, Findings]:
     """Returns what `trial` does for the model of `build`."""
     if device.type != "cuda":
         return trial(build)
-    at_once, size, operator = batch_size, None, None
+    at_once, size = batch_size, None
     ballast: list[torch.Tensor] = []
 
     def attempt() -> Definition:
@@ -42,26 +40,26 @@ def run(
     refused = 0
     torch.cuda.init()
     while True:
-        gc.collect()
-        torch.cuda.empty_cache()
-        torch.cuda.reset_peak_memory_stats(device)
+        _forget(device)
         try:
-            result, findings = trial(attempt)
+            result, findings = determinism.allowing(lambda: trial(attempt), lambda: _forget(device))
             break
         except torch.cuda.OutOfMemoryError:
             refused, size = refused or at_once, at_once // 2
-        except RuntimeError as error:
-            if is_strict or operator or not (operator := determinism.refused_operator(error)):
-                raise
-            determinism.give_up()
         if size == 0:
             expected = f"one whose step on a single row fits into {_gpu(device)}; freeze parameters, or train adapters"
             raise RejectedError("model", "it runs out of memory", expected)
     if size is not None:
         raise RejectedError("micro_batch_size", refused, f"{size}, so that a step fits into {_gpu(device)}")
-    findings["deviceMemory"], findings["nondeterministic"] = _memory(device), operator
-    findings["reproducible"] |= operator is not None  # Its gradients differ in any case.
+    findings["deviceMemory"], findings["nondeterministic"] = _memory(device), determinism.operator
+    findings["reproducible"] |= determinism.operator is not None  # Its gradients differ in any case.
     return result, findings
+
+
+def _forget(device: torch.device) -> None:
+    gc.collect()
+    torch.cuda.empty_cache()
+    torch.cuda.reset_peak_memory_stats(device)
 
 
 def _gpu(device: torch.device) -> str:

@@ -19,6 +19,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.resources.SparkSettings;
@@ -310,6 +311,9 @@ public record MemoryPreflight(
         }
         if (workers != null) {
             workers.warning(granted, agent.workerBytes()).ifPresent(warnings::add);
+        }
+        if (workers != null && isSharded) {
+            workers.diskWarning(granted, ClusterSize.mostOnAHost()).ifPresent(warnings::add);
         }
         return warnings;
     }

@@ -57,7 +57,7 @@ final class WorkerResidence implements Residence {
         this.couplesMomentum = ownOptimiser && configuration.pullsAllTheWay();
         this.hasMomentum = !configuration.rule().takesMomentum();
         this.traits = findings.traits();
-        this.hasNotes = findings.hasNotes();
+        this.hasNotes = findings.hasNotes() || findings.deviceMemory() != null; // A GPU may refuse an operator.
         this.isTimed = findings.layout().dimension() >= LongRounds.LARGE;
         this.spares = !ownOptimiser && configuration.behaviour().has(BehaviourChange.PYTHON_UNUSED_PARAMETERS);
         this.worker = worker;

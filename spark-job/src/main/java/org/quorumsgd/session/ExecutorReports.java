@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.spark.SparkEnv;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.Place;
@@ -15,8 +16,9 @@ import org.quorumsgd.plan.GpuCheck;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.GpuRequest;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.workload.Workload;
 
-/** Watches where the agents of a run compute, and warns of GPUs that stay idle and of processors that round differently. */
+/** Watches where the agents of a run compute, and warns of GPUs that stay idle and of processors or operators that round differently. */
 final class ExecutorReports {
 
     private final boolean isNative;
@@ -47,13 +49,27 @@ final class ExecutorReports {
         return List.of(Kernels.of(first), Kernels.of(last));
     }
 
-    /** Returns the manifest with the kernels that a resumed run used before. */
-    Manifest resumed(Manifest manifest, List<String> kernels) {
-        return isNative ? manifest.withKernels(kernels) : manifest;
+    /** Returns the manifest with the kernels and operators that a resumed run used before. */
+    Manifest resumed(Manifest manifest, ResumePoint from) {
+        return withOperator(isNative ? manifest.withKernels(from.kernels()) : manifest, from.nondeterministic());
     }
 
-    /** Returns the manifest with the kernels of this round's agents; it is the same object if there is nothing new. */
+    /** Returns the manifest with how this round's agents have computed; it is the same object if there is nothing new. */
     Manifest after(RoundRecord round, Manifest manifest) {
+        return withOperator(withKernels(round, manifest), OwnMetrics.nondeterministic(round));
+    }
+
+    private Manifest withOperator(Manifest manifest, Optional<String> nondeterministic) {
+        if (nondeterministic.isEmpty() || manifest.computing().containsKey(Manifest.NONDETERMINISTIC)) {
+            return manifest;
+        }
+        warnings.add(Workload.nondeterminismWarning(nondeterministic.get()));
+        Map<String, String> computing = new TreeMap<>(manifest.computing());
+        computing.put(Manifest.NONDETERMINISTIC, nondeterministic.get());
+        return manifest.computedWith(computing);
+    }
+
+    private Manifest withKernels(RoundRecord round, Manifest manifest) {
         List<Place> places = round.reports().stream()
                 .map(AgentReport::place)
                 .filter(place -> !place.kernels().isEmpty() && seen.add(place))

@@ -3,6 +3,7 @@ package org.quorumsgd.session;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
@@ -10,6 +11,7 @@ import org.quorumsgd.agent.ModelQuestion;
 import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.agent.Scores;
 import org.quorumsgd.ensemble.Agents;
+import org.quorumsgd.ensemble.RoundRecord;
 
 /** The numbers that a PyTorch model computes for itself: the parts of its loss, its metrics, and how long its steps wait for their data. */
 final class OwnMetrics {
@@ -18,6 +20,8 @@ final class OwnMetrics {
 
     private static final String CUT_TOKENS = "cut_tokens";
     private static final String CUT_PROMPTS = "cut_prompts";
+
+    private static final String NONDETERMINISTIC = "nondeterministic ";
 
     private static final double WARM_UP_SECONDS = 10;
     private static final double LARGE_CUT = 0.1;
@@ -44,6 +48,15 @@ final class OwnMetrics {
         return round.record().reports().stream().map(AgentReport::notes).reduce(NamedMeans.NONE, NamedMeans::plus);
     }
 
+    /** Returns an operator without a deterministic form that an agent has met since the trial. */
+    static Optional<String> nondeterministic(RoundRecord round) {
+        return round.reports().stream()
+                .flatMap(report -> report.notes().means().keySet().stream())
+                .filter(name -> name.startsWith(NONDETERMINISTIC))
+                .map(name -> name.substring(NONDETERMINISTIC.length()))
+                .findFirst();
+    }
+
     /** Returns the share of a round's steps that went into waiting for their data. */
     static double waitingShare(MeasuredRound round) {
         return notes(round).means().getOrDefault(WAITING, 0.0);
@@ -53,6 +66,7 @@ final class OwnMetrics {
     Map<String, Double> completed(MeasuredRound round) {
         Map<String, Double> values = new LinkedHashMap<>();
         notes(round).means().forEach((name, value) -> values.put("train_" + name, value));
+        values.keySet().removeIf(name -> name.startsWith("train_" + NONDETERMINISTIC));
         round.validation().scores().own().means().forEach((name, value) -> values.put("validation_" + name, value));
         seconds += round.roundSeconds();
         waitedSeconds += round.roundSeconds() * waitingShare(round);

@@ -25,16 +25,18 @@ import org.quorumsgd.run.Resumption;
  * @param resumptions when and where it went on, this time included
  * @param lateReports how many there were before, see {@link Manifest}
  * @param kernels with which the rounds before were computed
+ * @param nondeterministic an operator of theirs that has no deterministic form
  */
 record ResumePoint(
         Optional<Checkpoint> checkpoint,
         Instant begun,
         List<Resumption> resumptions,
         long lateReports,
-        List<String> kernels) {
+        List<String> kernels,
+        Optional<String> nondeterministic) {
 
     static ResumePoint beginning(Instant now) {
-        return new ResumePoint(Optional.empty(), now, List.of(), 0, List.of());
+        return new ResumePoint(Optional.empty(), now, List.of(), 0, List.of(), Optional.empty());
     }
 
     /** @throws InvalidInputException when a data file is not what it was when the run began */
@@ -59,7 +61,8 @@ record ResumePoint(
                 before.start(),
                 resumptions,
                 before.lateReports(),
-                checkpoint.isPresent() ? ExecutorReports.kernelsOf(before) : List.of());
+                checkpoint.isPresent() ? ExecutorReports.kernelsOf(before) : List.of(),
+                checkpoint.map(any -> before.computing().get(Manifest.NONDETERMINISTIC)));
     }
 
     /** What decides the bits of a round, as one hash. */

@@ -99,7 +99,7 @@ final class RunRecord {
                         ? plan.choicesWithPlacement()
                         : List.of(),
                 experiment.workload().dataChecksums());
-        this.manifest = executors.resumed(made, from.kernels());
+        this.manifest = executors.resumed(made, from);
     }
 
     RunEvents events() {

@@ -343,10 +343,7 @@ record PythonWorkload(
         warnings.addAll(leaks.warnings());
         warnings.addAll(trial.findings().warnings());
         if (trial.findings().nondeterministic() != null) {
-            warnings.add(
-                    "The result is not bit-exact, because the operator "
-                            + trial.findings().nondeterministic()
-                            + " has no deterministic form on this GPU. Stating python.reproducible = true refuses such a model");
+            warnings.add(Workload.nondeterminismWarning(trial.findings().nondeterministic()));
         }
         if (!trial.findings().reproducible()) {
             warnings.add("The result is not reproducible, and a failure changes it: " + HIDDEN_STATE

@@ -16,7 +16,6 @@ import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.python.DeviceMemory;
 import org.quorumsgd.python.ModelSize;
-import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.resources.Machine;
@@ -214,9 +213,19 @@ public record WorkerNeeds(
                     "at most " + fitting + (granted.local() ? "" : " for each executor") + ", because one takes "
                             + gpuText().orElse("") + " on the GPU; a smaller micro_batch_size takes less");
         }
-        int neighbours = granted.local() ? 1 : ClusterSize.mostOnAHost();
-        String whose = neighbours == 1 ? agents(granted) : neighbours + " executors on one host";
-        requireDisk(machine, neighbours * disk, whose, problems);
+        requireDisk(machine, disk, agents(granted), problems);
+    }
+
+    /** Returns a line if the executors of a sharded run may fill the disk of their host together. Spark may spread the agents better. */
+    public Optional<String> diskWarning(GrantedMemory granted, int executorsOnAHost) {
+        int withAgents = (configuration.value(Keys.AGENTS) + granted.agents() - 1) / granted.agents();
+        int neighbours = Math.min(executorsOnAHost, withAgents);
+        double all = neighbours * diskBytes(granted);
+        return neighbours <= 1 || all <= machine.freeDiskBytes()
+                ? Optional.empty()
+                : Optional.of("The " + text(machine.freeDiskBytes()) + " free in " + machine.directory()
+                        + " (spark.local.dir) may be too little: up to " + text(all) + " is needed for the vectors of "
+                        + neighbours + " executors on one host");
     }
 
     /** Returns a line if workers of this size may not fit into their machine, although their vectors do. Resident sizes count shared libraries many times. */

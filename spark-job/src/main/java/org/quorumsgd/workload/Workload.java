@@ -161,6 +161,11 @@ public interface Workload {
         return Map.of();
     }
 
+    static String nondeterminismWarning(String operator) {
+        return "The result is not bit-exact, because the operator " + operator
+                + " has no deterministic form on this GPU. Stating python.reproducible = true refuses such a model";
+    }
+
     /** Makes ready what computes the gradients in this JVM and tells in lines what that is; none for plain Java. */
     List<Notice> enable();
 

@@ -17,10 +17,13 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.python.ModelSize;
 import org.quorumsgd.resources.DynamicAllocation;
 import org.quorumsgd.resources.GrantedMemory;
+import org.quorumsgd.resources.Machine;
 import org.quorumsgd.workload.MemoryEstimate;
 import org.quorumsgd.workload.NoiseWorkload;
+import org.quorumsgd.workload.WorkerNeeds;
 
 class MemoryPreflightTest {
     private static final double MIB = 1 << 20;
@@ -61,6 +64,26 @@ class MemoryPreflightTest {
                         maximum,
                         executors -> preflight(conf.set(DynamicAllocation.MAXIMUM, "" + executors), 16 * GIB, agent)))
                 .isEqualTo(new NeededExecutors(fewest, wanted));
+    }
+
+    /** BERT-base with AdamW, as one of four agents. */
+    @Test
+    void aContainerIsToldItsOverheadAndStorageAndAHostItsNeighbours() {
+        Configuration four = ConfigurationLoader.fromText(
+                "model.python = \"m.py:f\", data.path = t.csv, agents = 4, algorithm = diloco", "test", List.of());
+        ModelSize bert = new ModelSize(110_000_000, true, 220_000_000, 0, 0, true, 3 * GIB);
+        Machine machine = new Machine(1e12, "/local", 8 * GIB, false);
+        WorkerNeeds needs = new WorkerNeeds(four, bert, machine, null, 0, 0, true, false, new MemoryEstimate(0, 0, 0));
+        SparkConf conf = new SparkConf(false).setMaster("k8s://host").set("spark.executor.instances", "4");
+        GrantedMemory granted = GrantedMemory.of(conf, GIB, 4);
+
+        MemoryPreflight preflight =
+                new MemoryPreflight(4, 0, 0, 0, needs.inFiles(granted, false), granted, 0, needs, true);
+
+        assertThat(preflight.rows())
+                .containsEntry("to request", "spark.executor.memoryOverhead = 4g, and in a pod ephemeral-storage: 7Gi");
+        assertThat(needs.diskWarning(granted, 1)).isEmpty();
+        assertThat(needs.diskWarning(granted, 8)).get().asString().endsWith("vectors of 4 executors on one host");
     }
 
     @Test

@@ -3,6 +3,8 @@ package org.quorumsgd.sharding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -10,11 +12,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.scheduler.TaskScheduler;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.LocalSpark;
 import org.quorumsgd.engine.Placement;
@@ -57,6 +61,26 @@ final class StandingTasksTest {
             Thread.sleep(10);
         }
         BEGUN.drainPermits();
+    }
+
+    @Test
+    void aSchedulerWithoutThePrivateApiIsNamedBeforeAnyTask() {
+        TaskScheduler real = context.sc().taskScheduler();
+        InvocationHandler other = (proxy, method, arguments) -> {
+            if (method.getName().equals("rootPool")) {
+                throw new NoSuchMethodError("TaskScheduler.rootPool()");
+            }
+            return method.invoke(real, arguments);
+        };
+        Class<?>[] types = {TaskScheduler.class};
+        context.sc().taskScheduler_$eq((TaskScheduler) Proxy.newProxyInstance(types[0].getClassLoader(), types, other));
+        try {
+            assertThatThrownBy(() -> new Mailboxes(context.sc()).close())
+                    .isInstanceOf(InvalidInputException.class)
+                    .hasMessageContainingAll("placement = spread", "TaskScheduler.rootPool()");
+        } finally {
+            context.sc().taskScheduler_$eq(real);
+        }
     }
 
     /** Of two tasks; a machine that holds up the scheduler for long makes one or another end early. */

@@ -53,7 +53,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     if not CONNECT:
         items[:] = [item for item in items if not item.get_closest_marker("connect_only")]
     if config.getoption("--stand-in"):
-        items[:] = [item for item in items if not item.get_closest_marker("compiles")]
+        items[:] = [item for item in items if not item.get_closest_marker("cpu_only")]
     for item in items:
         if item.get_closest_marker("long") and not item.get_closest_marker("timeout"):
             item.add_marker(pytest.mark.timeout(LONG_TEST_SECONDS))

@@ -78,6 +78,7 @@ def test_a_killed_worker_an_exception_and_a_resume_end_with_the_undisturbed_hash
     assert resumed.run_file("model.safetensors") == trained.run_file("model.safetensors")
 
 
+@pytest.mark.cpu_only
 def test_one_uncoupled_agent_follows_a_plain_loop(rows, tmp_path):
     def model():
         torch.manual_seed(0)

@@ -144,7 +144,7 @@ def test_a_family_has_the_loss_and_gradient_of_trainer_and_is_saved_as_it_is(fam
         agent = task.agent(model, max_grad_norm=0, learning_rate=0.01, **keywords)
 
         assert agent.train(epochs=0.25) == [pytest.approx(loss, rel=1e-5)], keywords
-        assert (agent.service.vectors.values(GRADIENT) - gradient).norm() < 1e-4 * gradient.norm(), keywords
+        assert (agent.service.vectors.values(GRADIENT).cpu() - gradient).norm() < 1e-4 * gradient.norm(), keywords
     assert len(agent.transform({"text": TEXTS[:2]})["prediction"]) == 2
     saved = require_same_folder(task, agent, tmp_path / "tuned")
     if family in CAUSAL:

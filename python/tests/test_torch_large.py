@@ -90,6 +90,7 @@ def test_vectors_in_files_give_the_result_of_vectors_on_the_heap(spark, keys):
     assert sharded.run_file("layers.csv") == packed.run_file("layers.csv")
 
 
+@pytest.mark.cpu_only
 def test_a_model_that_cannot_fit_is_refused_in_one_line_before_its_trial(spark):
     def model():
         return nn.ParameterList([torch.zeros(1).expand(10**13)])

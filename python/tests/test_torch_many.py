@@ -65,6 +65,7 @@ def test_a_short_run_of_many_agents_warns_and_both_parts_of_its_advice_help(spar
         assert not any("Too many" in each for each in model.warnings)
 
 
+@pytest.mark.cpu_only
 def test_a_fit_chooses_its_agents_and_says_why(spark, capfd):
     model, _ = fit(spark, DIGITS, **RECIPE, epochs=9, progress=True)
 

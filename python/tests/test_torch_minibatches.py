@@ -67,7 +67,7 @@ def test_steps_can_be_left_out_and_started_again(agent):
         ids.zero_()
 
 
-@pytest.mark.compiles
+@pytest.mark.cpu_only
 def test_a_compiled_loss_has_the_same_graphs_in_every_block(agent):
     graphs = []
     double = torch.compile(lambda rows: 2 * (rows["x"].sin() + rows["id"]), backend=lambda g, _: graphs.append(g) or g)

@@ -25,7 +25,7 @@ def overhead_on_yarn(spark, directory):
     def needed(cores):
         conf.set("spark.task.cpus", str(cores))
         estimator = troubled.estimator(directory, in_prepare=lambda rows: None).setParams(model=model)
-        with pytest.raises(InvalidInputError, match="Invalid spark.executor.memoryOverhead") as refusal:
+        with pytest.raises(InvalidInputError, match=r"Invalid spark\.executor\.memoryOverhead") as refusal:
             estimator.fit(troubled.table(spark))
         return float(re.findall(r"at least ([\d.]+) MiB", str(refusal.value))[0])
 

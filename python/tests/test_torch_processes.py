@@ -69,7 +69,7 @@ def test_a_worker_finishes_its_round_while_the_jvm_is_stopped(rows, placement, t
 )
 def test_a_value_that_is_not_finite_is_reported_with_its_step_and_ends_the_steps(rows, settings, spoil, cause):
     def loss(module, batch):
-        assert batch.step <= 11
+        assert batch.step <= 11 or batch.device.type == "cuda"  # A GPU is read at the end of the round.
         return spoil(module) if batch.step == 11 else 0
 
     with pytest.raises(TrainingError, match=rf"round 2, agent 0, step 12: {cause}"):

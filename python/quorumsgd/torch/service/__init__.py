@@ -19,7 +19,7 @@ class Service:
     """One model with its rows and vectors. `build` comes first, and then `trial` or `adopt`."""
 
     def __init__(self, device: str, threads: int, determinism: str = "auto", processes: int = 0) -> None:
-        """`determinism` is off, or a mode of `require`. A device such as `cuda?` becomes the CPU where it is missing."""
+        """`determinism` is off, or a mode of `require`. The device `cuda?` becomes the CPU where it is missing."""
         self.vectors = Vectors(_device(device))
         torch.set_num_threads(threads)
         if self.vectors.device.type != "cpu" and determinism != "off":

@@ -18,6 +18,7 @@ from quorumsgd.torch.adapters.huggingface import (
     arguments,
     checkpoints,
     classification,
+    experts,
     generation,
     masks,
     padding,
@@ -277,7 +278,7 @@ class HuggingFaceAdapter(Adapter):
     def _mean_loss(self, module: Any, rows: Rows, tokens: dict[str, Any]) -> Any:
         is_waited_for = self._is_sft and rows.device.type == "cuda"
         told = masks.known(tokens, is_padded=rows.get("is_padded", True)) if is_waited_for else nullcontext()
-        with self._computing(rows), told:
+        with self._computing(module, rows), told:
             outputs = module(**tokens, **self._task.forward_options)
         if not self._args.label_smoothing_factor:
             return outputs.loss
@@ -286,7 +287,9 @@ class HuggingFaceAdapter(Adapter):
         smoother, count = LabelSmoother(self._args.label_smoothing_factor), max(1, self._task.count(tokens))
         return smoother({"logits": outputs.logits.float()}, tokens["labels"], self._task.shifts_labels, count)
 
-    def _computing(self, rows: Rows) -> Any:
+    def _computing(self, module: Any, rows: Rows) -> Any:
+        if rows.device.type == "cuda":
+            experts.allow_any_alignment(module)
         if self._is_sft and self._args.tf32 is not None and rows.device.type == "cuda":  # also for the backward pass
             torch.backends.cuda.matmul.allow_tf32 = torch.backends.cudnn.allow_tf32 = bool(self._args.tf32)
         return autocast(self._precision, rows)
@@ -296,14 +299,14 @@ class HuggingFaceAdapter(Adapter):
         return super().classes(rows, label) if numbers is None else numbers
 
     def predict(self, module: Any, rows: Rows) -> Any:
-        with self._computing(rows):
+        with self._computing(module, rows):
             return self._task.predict(module, rows, briefly=self.is_on_trial)
 
     def has_columns(self, predict: Any) -> bool:
         return bool(predict == self.predict)
 
     def columns(self, module: nn.Module, rows: Rows) -> Any:
-        with self._computing(rows):
+        with self._computing(module, rows):
             return self._task.columns(module, rows, briefly=self.is_on_trial)
 
     def guesses(self, predict: Any) -> bool:

@@ -1,5 +1,6 @@
 """The loss that balances a mixture of experts."""
 
+from itertools import accumulate
 from typing import Any
 
 from quorumsgd.torch.adapters.huggingface.arguments import OF_MODEL
@@ -22,3 +23,13 @@ def balance(model: Any, weight: float | str | None) -> dict[str, bool]:
         if "router_aux_loss_coef" in vars(owner):
             owner.router_aux_loss_coef = float(weight)
     return {"output_router_logits": bool(getattr(config, "router_aux_loss_coef", 0))}
+
+
+def allow_any_alignment(module: Any) -> None:
+    """A GPU's grouped product needs weights at a multiple of 16 bytes, but trained parameters lie end to end."""
+    if getattr(getattr(module, "config", None), "_experts_implementation", None) != "grouped_mm":
+        return
+    trained = [each for each in module.parameters() if each.requires_grad]
+    begins = accumulate((each.numel() for each in trained), initial=0)
+    if any(each.ndim == 3 and begin % 4 for each, begin in zip(trained, begins, strict=False)):
+        module.set_experts_implementation("eager")

@@ -48,6 +48,7 @@ nav:
       - Comparing algorithms: docs/guide-comparing.md
       - Your own coupling rule: docs/rules.md
       - Mathematics: docs/mathematics.md
+      - Simulations: docs/simulations.md
       - Reproduction of the papers: docs/reproduction.md
       - Experiments of the papers: conf/paper/README.md
   - Develop:

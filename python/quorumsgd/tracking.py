@@ -60,7 +60,6 @@ _NOT_IN_A_NAME = re.compile(r"[^\w.\- /]")  # MLflow rejects the whole batch for
 _LONGEST_VALUE = 500
 _MOST_ROUNDS = 1000
 _FINAL_METRICS = ("train_loss", "validation_loss", "validation_error", "test_loss", "test_error")
-_ROUND_METRICS = (*_FINAL_METRICS, "spread", "gradient_norm", "learning_rate", "images_per_second")
 
 # Parallel fits, as in a CrossValidator, must not take the same run or create the same store.
 _ONE_AT_A_TIME = threading.Lock()
@@ -150,10 +149,11 @@ def _metrics(files: Mapping[str, bytes]) -> Iterator[tuple[str, float, float, in
     every = 1 + (len(rows) - 1) // _MOST_ROUNDS
     logged = {}
     for place, row in enumerate(rows):
-        if place % every == 0 or place == len(rows) - 1 or row["validation_loss"]:
+        if place % every == 0 or place == len(rows) - 1 or row["validation_loss"] or row.get("distortion"):
             logged[row["round"]] = float(row["wall_seconds"])
-            for key in filter(row.get, _ROUND_METRICS):
-                yield key, float(row[key]), float(row["wall_seconds"]), int(row["round"])
+            for key, value in row.items():
+                if value and key != "round":
+                    yield key, float(value), float(row["wall_seconds"]), int(row["round"])
     for row in csv.DictReader(io.StringIO(files.get("metrics.csv", b"").decode())):
         if row["round"] in logged and row["value"]:
             yield _allowed(row["name"]), float(row["value"]), logged[row["round"]], int(row["round"])

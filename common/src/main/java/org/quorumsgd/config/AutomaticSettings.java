@@ -40,6 +40,9 @@ public final class AutomaticSettings {
 
     /** Adds the defaults that depend on what is stated. */
     Configuration complete(Map<Key<?>, Object> stated, TableSize size) {
+        if (stated.get(Keys.PROBLEM) == ProblemName.SIMULATION) {
+            return Configuration.stated(stated);
+        }
         if (PythonSettings.applies(stated)) {
             return ofPython(stated, OptionalDouble.empty());
         }

@@ -110,7 +110,9 @@ public final class BatchLoader {
         for (BatchChoice choice : choices) {
             String label = labels.unique(choice.label());
             try {
-                Configuration configuration = new ConfigurationLoader(origin).load(plain, ofRuns, choice.asConfig());
+                ConfigurationLoader loader = new ConfigurationLoader(origin);
+                loader.doubts.addAll(parser.doubts);
+                Configuration configuration = loader.load(plain, ofRuns, choice.asConfig());
                 Problems ofTheRule = new Problems();
                 earlyStop.check(configuration, ofTheRule);
                 ofTheRule.throwIfAny();
@@ -121,6 +123,9 @@ public final class BatchLoader {
         }
         byRun.addTo(problems);
         refuseSeveralAlgorithms(runs, problems);
+        if (!sectionProblems.isEmpty()) {
+            parser.doubts.forEach(problems::add);
+        }
         problems.throwIfAny();
         List<String> notes = new ArrayList<>();
         List<Batch.Run> distinct = distinct(runs, notes);

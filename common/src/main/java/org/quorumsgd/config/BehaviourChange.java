@@ -121,7 +121,11 @@ public enum BehaviourChange {
     /** A Python worker that makes no progress is replaced. */
     HUNG_WORKERS(Behaviour.V7),
     /** A PyTorch model whose agents would not all fit into one executor's GPUs is sharded. */
-    PLANNED_GPUS(Behaviour.V7);
+    PLANNED_GPUS(Behaviour.V7),
+    /** The keys of {@code simulation} alone make a run a simulation, which follows the filter, the period and the schedules. */
+    SIMULATED_KEYS(Behaviour.V7),
+    /** A PyTorch model with a stated gain exchanges at every step, as the published algorithm does. */
+    PUBLISHED_PERIOD(Behaviour.V7);
 
     final Behaviour since;
 

@@ -40,14 +40,23 @@ public final class Configuration implements Serializable {
     /** The chosen keys with their reasons. */
     private final transient Map<Key<?>, String> chosen;
 
-    /** Whether the user expects {@code epochs} to decide the length of the run. */
-    private final transient boolean asksForEpochs;
+    private final transient Typed typed;
+
+    /**
+     * What the text says beyond its values.
+     *
+     * @param asksForEpochs whether the user expects {@code epochs} to decide the length of the run
+     * @param doubts warnings of what is probably mistyped
+     */
+    record Typed(boolean asksForEpochs, List<String> doubts) {
+        static final Typed PLAIN = new Typed(false, List.of());
+    }
 
     /** Takes what the user has given, where nothing else is chosen. */
     static Configuration stated(Map<Key<?>, Object> stated) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         CrossChecks.addDependentDefaults(given);
-        return new Configuration(given, stated, false, Map.of(), false);
+        return new Configuration(given, stated, false, Map.of(), Typed.PLAIN);
     }
 
     /** @param given the stated values and the chosen ones */
@@ -58,12 +67,12 @@ public final class Configuration implements Serializable {
                 .filter(key -> given.containsKey(key) && !stated.containsKey(key))
                 .forEach(key -> chosen.put(key, reasons.apply(key)));
         CrossChecks.addDependentDefaults(given);
-        return new Configuration(given, stated, true, chosen, false);
+        return new Configuration(given, stated, true, chosen, Typed.PLAIN);
     }
 
     /** The values by key; a key that is missing takes its default. */
     Configuration(Map<Key<?>, Object> given) {
-        this(given, given, false, Map.of(), false);
+        this(given, given, false, Map.of(), Typed.PLAIN);
     }
 
     private Configuration(
@@ -71,11 +80,11 @@ public final class Configuration implements Serializable {
             Map<Key<?>, Object> stated,
             boolean chooses,
             Map<Key<?>, String> chosen,
-            boolean asksForEpochs) {
+            Typed typed) {
         this.stated = Map.copyOf(stated);
         this.chooses = chooses;
         this.chosen = chosen;
-        this.asksForEpochs = asksForEpochs;
+        this.typed = typed;
         Map<Key<?>, Object> complete = new LinkedHashMap<>();
         for (Key<?> key : Keys.all()) {
             Object value = given.get(key);
@@ -140,7 +149,7 @@ public final class Configuration implements Serializable {
                 .filter(key -> given.containsKey(key) && !states(key))
                 .forEach(key -> reasons.put(key, ModelSettings.REASON));
         reasons.putAll(coupled.chosen);
-        return checked(new Configuration(coupled.values, stated, true, reasons, false));
+        return checked(new Configuration(coupled.values, stated, true, reasons, Typed.PLAIN));
     }
 
     private Configuration checked(Configuration complete) {
@@ -151,19 +160,19 @@ public final class Configuration implements Serializable {
     }
 
     private Configuration derived(Configuration other) {
-        return asksForEpochs ? other.askingForEpochs() : other;
+        return other.typed(typed);
     }
 
-    Configuration askingForEpochs() {
-        return new Configuration(values, stated, chooses, chosen, true);
+    Configuration typed(Typed other) {
+        return other.equals(typed) ? this : new Configuration(values, stated, chooses, chosen, other);
     }
 
-    boolean asksForEpochs() {
-        return asksForEpochs;
+    Typed typed() {
+        return typed;
     }
 
     /** Returns whether most keys are stated, as in the reference or in what {@link #render} writes, so that stating one shows no intent. */
-    boolean statesMostKeys() {
+    public boolean statesMostKeys() {
         return 2 * stated.size() >= Keys.all().size();
     }
 
@@ -208,6 +217,21 @@ public final class Configuration implements Serializable {
     /** Returns the configuration with these agents stated. Call it before {@link #forTable}. */
     public Configuration withAgents(int agents) {
         return with(Keys.AGENTS, agents);
+    }
+
+    /** Returns whether it describes simulations, and no training. */
+    public boolean simulates() {
+        return value(Keys.PROBLEM) == ProblemName.SIMULATION;
+    }
+
+    /** Returns the configuration with {@code problem = simulation}. */
+    public Configuration asSimulation() {
+        return simulates() ? this : with(Keys.PROBLEM, ProblemName.SIMULATION);
+    }
+
+    /** Returns the training whose update rules a simulation follows at one of its gains. */
+    public Configuration simulatedAt(double gain) {
+        return SimulationSettings.trainingAt(this, gain);
     }
 
     /** Returns whether {@code start.from} leaves it to a nightly batch to find the run. */
@@ -344,8 +368,8 @@ public final class Configuration implements Serializable {
         }
         // Only read and defaultValue of a Key<T> fill its entry.
         @SuppressWarnings("unchecked")
-        T typed = (T) value;
-        return typed;
+        T cast = (T) value;
+        return cast;
     }
 
     /**
@@ -453,9 +477,29 @@ public final class Configuration implements Serializable {
         return Warnings.of(this);
     }
 
+    /** Returns a warning for each of these overrides that does not affect {@code score}. */
+    public static List<String> scoringWarnings(List<String> overrides) {
+        return ConfigurationLoader.settings(overrides).stream()
+                .map(Setting::key)
+                .distinct()
+                .filter(key -> !Effects.affectsScoring(key))
+                .map(key -> key + " has no effect on scoring, because training has decided it")
+                .toList();
+    }
+
     /** Why runs of it are expected to diverge, one sentence; nothing where they are not. */
     public Optional<String> instability() {
-        return rule().instability();
+        if (!simulates()) {
+            return rule().instability();
+        }
+        return value(Keys.SIMULATION_GAINS).stream()
+                .sorted()
+                .flatMap(gain -> simulatedAt(gain).instability().stream()
+                        .map(text -> "From the gain " + gain + " on, "
+                                + text.replace(Keys.LEARNING_RATE_INITIAL.name(), "learning rate")
+                                        .replace(Keys.COUPLING_GAIN.name(), "gain")
+                                        .replaceFirst("^The", "the")))
+                .findFirst();
     }
 
     /** The value of {@code key} as a file would have it. */

@@ -36,8 +36,7 @@ public final class ConfigurationLoader {
     private static final String DEFAULT = "default";
     private static final String RESOLVABLE = "the name of a key or environment variable";
     private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{[^}]*}");
-    /** To HOCON a comma ends the value, and what follows is a key without one. */
-    private static final Pattern DECIMAL_COMMA = Pattern.compile("(?m)[=:]\\s*(-?[0-9]+,[0-9]+)\\s*(?:#.*)?$");
+    private static final Pattern OTHER_QUOTES = Pattern.compile("['\u2018\u201c\u201e].*['\u2019\u201c\u201d]");
     /** At the end of an origin's description. */
     private static final Pattern LINES = Pattern.compile(": [0-9]+(-[0-9]+)?$");
     /** Leaves what cannot be resolved in place, so that it is reported with everything else. */
@@ -46,6 +45,9 @@ public final class ConfigurationLoader {
 
     private final String origin;
     private final KeyProblems problems = new KeyProblems();
+
+    /** What is valid, but probably mistyped. It may be the cause of the problems, and is otherwise a warning. */
+    final Set<String> doubts = new LinkedHashSet<>();
 
     /** @param origin names the file in problems */
     ConfigurationLoader(String origin) {
@@ -171,22 +173,17 @@ public final class ConfigurationLoader {
     }
 
     private Optional<Config> parse(String text, ConfigParseOptions options) {
-        Nesting.check(origin, text);
         try {
-            return Optional.of(ConfigFactory.parseString(text, options));
+            TypedText typed = new TypedText(text, origin);
+            Config parsed = typed.parse(options);
+            doubts.addAll(typed.doubts());
+            return Optional.of(parsed);
         } catch (FileIncluder.MissingInclude e) {
             problems.invalid("include in " + origin, e.name(), "a readable file");
+        } catch (TypedText.Mistyped e) {
+            problems.add(String.valueOf(e.getMessage()));
         } catch (ConfigException e) {
-            Matcher comma = DECIMAL_COMMA.matcher(text);
-            if (comma.find()) {
-                problems.invalid(
-                        "number in line "
-                                + text.substring(0, comma.start(1)).lines().count() + " of " + origin,
-                        comma.group(1),
-                        comma.group(1).replace(',', '.'));
-            } else {
-                problems.add("Syntax error in " + e.getMessage());
-            }
+            problems.add("Syntax error in " + e.getMessage());
         }
         return Optional.empty();
     }
@@ -229,8 +226,13 @@ public final class ConfigurationLoader {
         if (file.isPresent()) {
             problems.checkTogether(configuration);
         }
+        overrides.forEach(override -> doubts.addAll(new TypedText(override, "--set").doubts()));
+        if (!problems.isEmpty()) {
+            doubts.forEach(problems::add);
+        }
         problems.throwIfAny();
-        return asksForEpochs(configuration, List.of(set, above)) ? configuration.askingForEpochs() : configuration;
+        return configuration.typed(
+                new Configuration.Typed(asksForEpochs(configuration, List.of(set, above)), List.copyOf(doubts)));
     }
 
     /** A layer above the file that gives only {@code rounds}, as a short trial does, replaces the epochs on purpose. */
@@ -335,6 +337,11 @@ public final class ConfigurationLoader {
         String text = BatchSection.shown(value);
         if (text.indexOf(SavedText.LOST) >= 0) {
             return Optional.of("text in UTF-8; save " + value.origin().description() + " in that encoding");
+        }
+        if (key.isText()
+                && !key.name().endsWith("-column")
+                && OTHER_QUOTES.matcher(text).matches()) {
+            return Optional.of("\"" + text.substring(1, text.length() - 1) + "\", with straight double quotes");
         }
         Matcher quoted = SUBSTITUTION.matcher(text);
         // Surveys export columns with such names, and a column that the table lacks is reported anyway.

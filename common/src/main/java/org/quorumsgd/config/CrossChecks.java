@@ -91,6 +91,7 @@ final class CrossChecks {
 
     /** Sets the defaults that follow another key where nothing else was given. */
     static void addDependentDefaults(Map<Key<?>, Object> given) {
+        SimulationSettings.addDependentDefaults(given);
         ClockChecks.addDependentDefaults(given);
         if (given.get(Keys.OUTER_FORM) == OuterForm.ADAM) {
             given.putIfAbsent(Keys.OUTER_LEARNING_RATE, 0.1);

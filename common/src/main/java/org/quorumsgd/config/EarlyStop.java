@@ -20,6 +20,10 @@ public record EarlyStop(EarlyStopRule rule, EarlyStopMeasure measure, List<Doubl
     /** Adds what one of the runs lacks to be judged. */
     void check(Configuration configuration, Problems problems) {
         String because = " with " + EarlyStopSection.RULE.name() + " = " + rule.label();
+        if (isOn() && configuration.simulates()) {
+            problems.invalid(EarlyStopSection.RULE.name(), rule.label(), "none in a batch of simulations");
+            return;
+        }
         boolean images = configuration.value(Keys.PROBLEM) == ProblemName.IMAGES;
         if (isOn() && images && !(configuration.value(Keys.DATA_VALIDATION_FRACTION) > 0)) {
             problems.invalid(configuration, Keys.DATA_VALIDATION_FRACTION, "> 0" + because);

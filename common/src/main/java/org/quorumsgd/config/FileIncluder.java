@@ -1,7 +1,6 @@
 package org.quorumsgd.config;
 
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigIncluderClasspath;
@@ -83,9 +82,8 @@ final class FileIncluder implements ConfigIncluder, ConfigIncluderFile, ConfigIn
             throw new MissingInclude(name);
         }
         included.accept(file);
-        String text = SavedText.read(file);
-        Nesting.check(file.toString(), text);
-        return ConfigFactory.parseString(text, options(file, file.toString(), included))
+        return new TypedText(SavedText.read(file), file.toString())
+                .parse(options(file, file.toString(), included))
                 .root();
     }
 

@@ -12,7 +12,10 @@ final class KeyProblems {
     private final Set<Key<?>> invalidKeys = new HashSet<>();
 
     void invalid(Key<?> key, String value) {
-        invalid(key, value, key.expected());
+        String hint = OtherSpellings.ofValue(key, value)
+                .map(meant -> "; did you mean " + meant + "?")
+                .orElse("");
+        invalid(key, value, key.expected() + hint);
     }
 
     void invalid(Key<?> key, String value, String expected) {
@@ -29,9 +32,12 @@ final class KeyProblems {
     }
 
     void unknown(String path, String where, List<String> known) {
-        String hint = NearestName.to(path, known)
-                .map(name -> "did you mean " + name + "?")
-                .orElse("conf/reference.conf lists every key");
+        String hint = path.startsWith("spark.")
+                ? "give Spark's settings with --conf"
+                : OtherSpellings.ofKey(path, known)
+                        .or(() -> NearestName.to(path, known))
+                        .map(name -> "did you mean " + name + "?")
+                        .orElse("conf/reference.conf lists every key");
         add("Unknown key " + path + " in " + where + " (" + hint + ")");
     }
 
@@ -46,6 +52,10 @@ final class KeyProblems {
 
     void addTo(Problems others) {
         problems.lines().forEach(others::add);
+    }
+
+    boolean isEmpty() {
+        return problems.isEmpty();
     }
 
     void throwIfAny() {

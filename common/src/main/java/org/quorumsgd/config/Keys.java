@@ -40,7 +40,7 @@ public final class Keys {
             .text("Seed of all random numbers; the same seed gives reproducible results.");
     public static final Key<ProblemName> PROBLEM = choice("problem", ProblemName.IMAGES)
             .text(
-                    "What is trained: a network on images or a table (images), or a noisy quadratic function whose behaviour is known exactly.");
+                    "What is trained: a network on images or a table (images), a noisy quadratic function whose behaviour is known exactly, or many simulations on a formula. The last is the default if keys of simulation are given, and none of model, data or quadratic.");
     public static final Key<Integer> AGENTS = key("agents", integerAtLeast(1), 4)
             .unit("agents")
             .text("Number p of agents, the replicas of the model that are trained together.");
@@ -811,7 +811,8 @@ public final class Keys {
             .free();
 
     public static final Key<LossName> SIMULATION_LOSS = choice("simulation.loss", LossName.WAVY_DOUBLE_WELL)
-            .text("Loss that bin/quorum simulate minimises; the formulas are in docs/mathematics.md.");
+            .text(
+                    "Loss that a simulation minimises; the formulas are in docs/simulations.md. With simulation.expression, the default is expression.");
     public static final Key<Optional<String>> SIMULATION_EXPRESSION = optionalKey(
                     "simulation.expression",
                     text(
@@ -827,19 +828,22 @@ public final class Keys {
     public static final Key<List<Double>> SIMULATION_GAINS = key(
                     "simulation.gains", listOf(numberAtLeast(0)), List.of(0.0, 0.1, 0.5, 1.0, 3.0, 10.0, 30.0, 80.0))
             .unit("1 / learning rate")
-            .text("Coupling gains k; each is simulated from the same starts with the same noise.");
+            .text(
+                    "Coupling gains k; each is simulated from the same starts with the same noise. A given coupling.gain is the default.");
     public static final Key<Integer> SIMULATION_SIMULATIONS = key("simulation.simulations", integerAtLeast(1), 30)
             .unit("simulations")
             .text("Number of simulations per gain.");
-    public static final Key<Integer> SIMULATION_STEPS =
-            key("simulation.steps", integerAtLeast(1), 4000).unit("steps").text("Steps of each simulation.");
+    public static final Key<Integer> SIMULATION_STEPS = key("simulation.steps", integerAtLeast(1), 4000)
+            .unit("steps")
+            .text(
+                    "Steps of each simulation. For schedules and periods, they count as so many epochs as the key epochs says.");
     public static final Key<Integer> SIMULATION_MEASURE_EVERY_STEPS = key(
                     "simulation.measure-every-steps", integerAtLeast(1), 100)
             .unit("steps")
             .text("Steps between two rows of curves.csv: loss of the quorum variable and spread of the agents.");
     public static final Key<Double> SIMULATION_LEARNING_RATE = key("simulation.learning-rate", numberAbove(0), 0.01)
             .unit("1 / step")
-            .text("Learning rate eta at the start.");
+            .text("Learning rate eta at the start. A given learning-rate.initial is the default.");
     public static final Key<Optional<Integer>> SIMULATION_HALVE_EVERY_STEPS = optionalKey(
                     "simulation.halve-every-steps", integerAtLeast(1))
             .unit("steps")
@@ -848,11 +852,14 @@ public final class Keys {
                     "simulation.learning-rate-floor", numberAtLeast(0), 0.0)
             .unit("1 / step")
             .text("The learning rate is not halved below this.");
-    public static final Key<Double> SIMULATION_MOMENTUM =
-            key("simulation.momentum", numberFromTo(0, 1), 0.0).text("Nesterov's momentum delta; 0 for none.");
+    public static final Key<Double> SIMULATION_MOMENTUM = key("simulation.momentum", numberFromTo(0, 1), 0.0)
+            .text("Nesterov's momentum delta; 0 for none. A given optimiser.momentum is the default.");
     public static final Key<Double> SIMULATION_NOISE = key("simulation.noise", numberAtLeast(0), 12.0)
             .unit("gradient")
-            .text("Half-width w of the uniform noise of each gradient coordinate.");
+            .text(
+                    "Size w of the noise of each gradient coordinate: its half-width if it is uniform, and its standard deviation if it is Gaussian.");
+    public static final Key<NoiseName> SIMULATION_NOISE_DISTRIBUTION =
+            choice("simulation.noise-distribution", NoiseName.UNIFORM).text("Distribution of the gradient noise.");
     public static final Key<Double> SIMULATION_START = key("simulation.start", numberAtLeast(0), 3.0)
             .unit("parameter")
             .text("Half-width r of the interval in which agents start, uniformly in each coordinate.");

@@ -5,5 +5,7 @@ public enum ProblemName implements Choice {
     /** A network on labelled images. */
     IMAGES,
     /** A noisy quadratic, whose laws are known in closed form. */
-    QUADRATIC
+    QUADRATIC,
+    /** Many repetitions on a loss that is given by a formula. */
+    SIMULATION
 }

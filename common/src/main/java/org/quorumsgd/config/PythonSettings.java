@@ -70,7 +70,7 @@ final class PythonSettings {
         if (algorithm.runsWithoutClock() && value(given, Keys.CLOCK) == ClockName.NONE) {
             given.putIfAbsent(Keys.PROBE_BATCH_SIZE, (int)
                     Math.min(Keys.PROBE_BATCH_SIZE.defaultValue(), (long) agents * batchSize));
-            given.putIfAbsent(Keys.COUPLING_PERIOD, PERIOD);
+            given.putIfAbsent(Keys.COUPLING_PERIOD, isPublished(given, rules) ? 1 : PERIOD);
             given.putIfAbsent(Keys.OPTIMISER_NAME, OptimiserName.ADAMW);
             if (value(given, Keys.OPTIMISER_NAME).isAdam()) {
                 given.putIfAbsent(Keys.LEARNING_RATE_INITIAL, ADAM_RATE);
@@ -80,6 +80,13 @@ final class PythonSettings {
             given.putIfAbsent(Keys.COUPLING_GAIN, BETA / (agents * value(given, Keys.LEARNING_RATE_INITIAL)));
         }
         return given;
+    }
+
+    private static boolean isPublished(Map<Key<?>, Object> given, AutomaticSettings rules) {
+        return rules.has(BehaviourChange.PUBLISHED_PERIOD)
+                && given.containsKey(Keys.COUPLING_GAIN)
+                && RuleTraits.of(given).hasGain()
+                && !value(given, Keys.COUPLING_PERIOD_RULE).isSteered();
     }
 
     /** Quorum's own optimiser stays where the user tunes it, where the algorithm needs it, and in a stated DiLoCo, which has its paper's. */

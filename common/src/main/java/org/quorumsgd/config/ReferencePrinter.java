@@ -83,6 +83,7 @@ public final class ReferencePrinter {
                 A run is described by a [HOCON](https://github.com/lightbend/config/blob/main/HOCON.md) file that sets what differs
                 from the defaults below; `--set path=value` sets single keys on the command line and wins over the file.
                 These keys include all hyperparameters. Unknown keys and invalid values are all reported at once, before any work starts.
+                A key that has no effect in your run gets a warning.
                 Quote paths in files, because `//` starts a comment there. `null` means that a key is not set.
                 A resumed run may change only the keys that are marked for it. These control the length of a run, its output and its
                 fault tolerance, but not the result of any round.

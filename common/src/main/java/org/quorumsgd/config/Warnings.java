@@ -4,24 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Values that are allowed but will probably not do what was meant. */
 final class Warnings {
+    private static final Pattern OFF = Pattern.compile("null|false|none|constant|0(\\.0)?|\\[]");
+
     private Warnings() {}
 
     static List<String> of(Configuration configuration) {
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(configuration.typed().doubts());
         configuration.instability().ifPresent(warnings::add);
         topK(configuration).ifPresent(warnings::add);
-        if (configuration.computesInJava() && configuration.value(Keys.MODEL_BACKEND) == Backend.DL4J) {
-            warnings.add("model.backend = dl4j has no effect with model.preset = table, which plain Java computes");
-        }
-        if (configuration.asksForEpochs() && configuration.value(Keys.ROUNDS).isPresent()) {
+        if (configuration.typed().asksForEpochs()
+                && configuration.value(Keys.ROUNDS).isPresent()
+                && !configuration.simulates()) {
             warnings.add(
                     "epochs has no effect on the length of the run with rounds = " + configuration.text(Keys.ROUNDS));
         }
         configuration.keys().forEach(key -> unused(configuration, key).ifPresent(warnings::add));
-        warnings.addAll(IdleSettings.of(configuration));
         return List.copyOf(warnings);
     }
 
@@ -53,14 +54,16 @@ final class Warnings {
                 : Optional.empty();
     }
 
-    /** A key away from its default that belongs to another choice than the configuration's. */
+    /** A stated default counts too, unless it turns something off or the file lists most keys. */
     private static Optional<String> unused(Configuration configuration, Key<?> key) {
-        return configuration.value(key).equals(key.defaultValue())
-                ? Optional.empty()
-                : Keys.belongings(key)
-                        .filter(belonging -> !belonging.holds(configuration))
-                        .findFirst()
-                        .map(belonging -> key.name() + " has no effect with " + belonging.text(configuration));
+        boolean isMeant = !configuration.value(key).equals(key.defaultValue())
+                || (!configuration.statesMostKeys()
+                        && !OFF.matcher(configuration.text(key)).matches());
+        return configuration.states(key) && isMeant
+                ? Effects.obstacle(configuration, key)
+                        .map(belonging ->
+                                Secrets.masked(key.name() + " has no effect with " + belonging.text(configuration)))
+                : Optional.empty();
     }
 
     private static String rounded(double value) {

@@ -15,6 +15,8 @@ public final class CurvesTable {
             COLUMNS.doubles("centre_loss", "loss of the centre of mass, mean; with QSGD the same as loss");
     public static final Column SPREAD_THEORY = COLUMNS.doubles(
             "spread_theory", "the stationary spread on a flat loss, without momentum; empty where there is none");
+    public static final Column DIVERGED_SHARE =
+            COLUMNS.doubles("diverged_share", "share of the simulations that have diverged so far");
 
     public static final TableSchema SCHEMA = COLUMNS.build();
 

@@ -1,5 +1,6 @@
 package org.quorumsgd.schedule;
 
+import java.io.Serializable;
 import java.util.OptionalDouble;
 
 /**
@@ -11,7 +12,7 @@ import java.util.OptionalDouble;
  * @param singleSteps how many rounds of one step come first
  * @param roundsPerExchange at least 1
  */
-public record Period(int localSteps, long singleSteps, int roundsPerExchange) implements RoundRule {
+public record Period(int localSteps, long singleSteps, int roundsPerExchange) implements RoundRule, Serializable {
     /** Rounds that are all alike. */
     public static Period of(int localSteps) {
         return new Period(localSteps, 0, 1);

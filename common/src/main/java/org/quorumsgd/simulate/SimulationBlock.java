@@ -3,6 +3,9 @@ package org.quorumsgd.simulate;
 import java.util.ArrayList;
 import java.util.List;
 import jdk.incubator.vector.FloatVector;
+import org.quorumsgd.quorum.QuorumDynamics;
+import org.quorumsgd.quorum.SaturatingFilter;
+import org.quorumsgd.quorum.SecondOrderFilter;
 
 /**
  * The steps of {@link SimulationRules} in single precision, for as many simulations at once as vectors have lanes.
@@ -13,6 +16,7 @@ import jdk.incubator.vector.FloatVector;
  */
 public final class SimulationBlock {
     private static final float[] NO_VELOCITY = {};
+    private static final float[] NO_GAINS = new float[Lanes.COUNT];
 
     private final SimulationRules rules;
     private final UniformNoise noise;
@@ -22,7 +26,12 @@ public final class SimulationBlock {
 
     private final int[] highKeys = new int[Lanes.COUNT];
     private final int[] lowKeys = new int[Lanes.COUNT];
-    private final float[] gains = new float[Lanes.COUNT];
+    private final float[] constantGains = new float[Lanes.COUNT];
+    /** Those of the present step, which are 0 between exchanges. */
+    private float[] gains = constantGains;
+
+    private boolean isExchanging = true;
+    private final float[] scheduledGains = new float[Lanes.COUNT];
     private final float[] positions;
     private final float[] velocities;
     private final float[] lookAheads;
@@ -30,6 +39,8 @@ public final class SimulationBlock {
     private final float[] centre;
     private final float[] quorum;
     private final float[] nextCentre;
+    /** The rate of a second-order filter. */
+    private final float[] quorumRate;
 
     private SimulationBlock(SimulationRules rules, UniformNoise noise, List<Simulation> simulations) {
         this.rules = rules;
@@ -42,7 +53,7 @@ public final class SimulationBlock {
             long key = noise.simulationKey(simulation.index());
             highKeys[lane] = UniformNoise.high(key);
             lowKeys[lane] = UniformNoise.low(key);
-            gains[lane] = (float) simulation.gain();
+            constantGains[lane] = (float) simulation.gain();
         }
         int length = agents * dimension * Lanes.COUNT;
         positions = new float[length];
@@ -52,6 +63,7 @@ public final class SimulationBlock {
         centre = new float[dimension * Lanes.COUNT];
         nextCentre = new float[dimension * Lanes.COUNT];
         quorum = new float[dimension * Lanes.COUNT];
+        quorumRate = new float[dimension * Lanes.COUNT];
     }
 
     /** Runs simulations; results in their order. */
@@ -121,14 +133,50 @@ public final class SimulationBlock {
 
     private List<Sweep> sweeps() {
         List<Sweep> sweeps = new ArrayList<>();
+        if (!rules.exchanges().haveConstantGains() || rules.exchanges().period().stepsPerExchange() > 1) {
+            sweeps.add(this::chooseGains);
+        }
         if (rules.momentum() != 0) {
             sweeps.add(this::lookAhead);
         }
         sweeps.addAll(rules.loss().gradients(lookAheads, gradients, agents));
-        sweeps.add(step -> UniformNoise.add(highKeys, lowKeys, noise.stepKey(step), rules.noiseHalfWidth(), gradients));
+        sweeps.add(
+                rules.gaussian()
+                        ? new GaussianNoise(noise, highKeys, lowKeys, rules.noiseHalfWidth(), gradients)
+                        : step -> UniformNoise.add(
+                                highKeys, lowKeys, noise.stepKey(step), rules.noiseHalfWidth(), gradients));
         sweeps.add(rules.momentum() == 0 ? this::move : this::moveWithMomentum);
-        sweeps.add(rules.common() == CommonVariable.CENTRE ? this::followCentre : this::filterCentre);
+        sweeps.add(rules.common() == CommonVariable.CENTRE ? this::followCentre : filter());
         return sweeps;
+    }
+
+    private Sweep filter() {
+        QuorumDynamics filter = rules.exchanges().filter();
+        Sweep atExchange = filter instanceof SecondOrderFilter second
+                ? step -> filterTwice(step, (float) second.damping())
+                : filter instanceof SaturatingFilter saturating
+                        ? step -> filterUpTo(step, (float) saturating.largestStep())
+                        : this::filterCentre;
+        return step -> {
+            if (isExchanging) {
+                atExchange.run(step);
+            }
+            System.arraycopy(nextCentre, 0, centre, 0, centre.length);
+        };
+    }
+
+    private void chooseGains(int step) {
+        isExchanging = rules.exchanges().at(step);
+        if (!isExchanging || rules.exchanges().haveConstantGains()) {
+            gains = isExchanging ? constantGains : NO_GAINS;
+            return;
+        }
+        gains = scheduledGains;
+        for (int lane = 0; lane < simulations.size(); lane++) {
+            double first = simulations.get(lane).gain();
+            boolean repeats = lane > 0 && simulations.get(lane - 1).gain() == first;
+            gains[lane] = repeats ? gains[lane - 1] : (float) rules.gain(first, step);
+        }
     }
 
     /** x + delta v. */
@@ -192,7 +240,34 @@ public final class SimulationBlock {
             FloatVector q = at(quorum, o);
             at(centre, o).sub(q).fma(share, q).intoArray(quorum, o);
         }
-        System.arraycopy(nextCentre, 0, centre, 0, centre.length);
+    }
+
+    /** The step of a {@link SecondOrderFilter}. */
+    private void filterTwice(int step, float damping) {
+        FloatVector beta = at(gains, 0).mul((float) rules.learningRate().at(step) * agents);
+        FloatVector kept = beta.mul(-2 * damping).add(1);
+        for (int o = 0; o < centre.length; o += Lanes.COUNT) {
+            FloatVector q = at(quorum, o);
+            FloatVector rate =
+                    at(centre, o).sub(q).fma(beta.mul(beta), at(quorumRate, o).mul(kept));
+            rate.intoArray(quorumRate, o);
+            q.add(rate).intoArray(quorum, o);
+        }
+    }
+
+    /** The step of a {@link SaturatingFilter}. */
+    private void filterUpTo(int step, float largest) {
+        FloatVector beta = at(gains, 0).mul((float) rules.learningRate().at(step) * agents);
+        FloatVector squares = FloatVector.broadcast(Lanes.FLOATS, 1);
+        for (int o = 0; o < centre.length; o += Lanes.COUNT) {
+            FloatVector wanted = at(centre, o).sub(at(quorum, o)).mul(beta).div(largest);
+            squares = wanted.fma(wanted, squares);
+        }
+        FloatVector share = beta.div(squares.sqrt());
+        for (int o = 0; o < centre.length; o += Lanes.COUNT) {
+            FloatVector q = at(quorum, o);
+            at(centre, o).sub(q).fma(share, q).intoArray(quorum, o);
+        }
     }
 
     private static FloatVector at(float[] array, int offset) {

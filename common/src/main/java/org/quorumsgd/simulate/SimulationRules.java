@@ -22,6 +22,8 @@ import org.quorumsgd.schedule.Schedule;
  * @param startHalfWidth r
  * @param steps how many there are, at least 1
  * @param measureEverySteps steps between two points of the curves, at least 1
+ * @param gaussian whether zeta is instead normal, with the standard deviation w
+ * @param exchanges when and how the agents and q pull at each other
  */
 public record SimulationRules(
         Loss loss,
@@ -32,7 +34,9 @@ public record SimulationRules(
         double noiseHalfWidth,
         double startHalfWidth,
         int steps,
-        int measureEverySteps)
+        int measureEverySteps,
+        boolean gaussian,
+        Exchanges exchanges)
         implements Serializable {
 
     /** Agents times dimension, so that an array holds one of each for all lanes of the widest vectors there are (64). */
@@ -47,6 +51,43 @@ public record SimulationRules(
             throw new IllegalArgumentException("Invalid simulation: " + agents + " agents in " + loss.dimension()
                     + " dimensions (expected at most " + MOST_NUMBERS + " numbers)");
         }
+    }
+
+    /** Makes the rules of uniform noise and of an exchange at every step. */
+    public SimulationRules(
+            Loss loss,
+            int agents,
+            CommonVariable common,
+            Schedule learningRate,
+            double momentum,
+            double noiseHalfWidth,
+            double startHalfWidth,
+            int steps,
+            int measureEverySteps) {
+        this(
+                loss,
+                agents,
+                common,
+                learningRate,
+                momentum,
+                noiseHalfWidth,
+                startHalfWidth,
+                steps,
+                measureEverySteps,
+                false,
+                Exchanges.PLAIN);
+    }
+
+    /** Returns the variance of zeta. */
+    public double noiseVariance() {
+        return noiseHalfWidth * noiseHalfWidth / (gaussian ? 1 : 3);
+    }
+
+    /** Returns k at a step of the simulations that begin with this gain. */
+    public double gain(double first, long step) {
+        Schedule schedule = exchanges.gains().get(first);
+        return Math.min(
+                schedule == null ? first : schedule.at(step), exchanges.betaLimit() / (learningRate.at(step) * agents));
     }
 
     /** Is the state after so many steps a point of the curves? The first and the last are. */

@@ -64,10 +64,10 @@ class ConfigurationLoaderTest {
 
     @Test
     void anUnknownKeyComesWithTheNearestKnownOne() {
-        assertThat(problems("couplng.gain = 1\nlr = 0.1"))
+        assertThat(problems("couplng.gain = 1\nxyz = 0.1"))
                 .containsExactly(
                         "Unknown key couplng.gain in digits.conf (did you mean coupling.gain?)",
-                        "Unknown key lr in digits.conf (conf/reference.conf lists every key)");
+                        "Unknown key xyz in digits.conf (conf/reference.conf lists every key)");
     }
 
     @Test
@@ -100,10 +100,10 @@ class ConfigurationLoaderTest {
             agents                     | null                | null                | a whole number >= 1 and < 2^31
             agents                     | 1e999999999         | 1e999999999         | a whole number >= 1 and < 2^31
             seed                       | 9223372036854775808 | 9223372036854775808 | a whole number >= -2^63 and < 2^63
-            algorithm                  | QSGD                | QSGD                | one of qsgd, easgd, sd-qsgd, none, local-sgd, lookahead, slowmo, bmuf, diloco, downpour, mdownpour, agn, adag, dynsgd, staleness-aware, worst-case, worst-case-decay, gem, dasgd, spectral, or the full name of a class
+            algorithm                  | QSGD                | QSGD                | one of qsgd, easgd, sd-qsgd, none, local-sgd, lookahead, slowmo, bmuf, diloco, downpour, mdownpour, agn, adag, dynsgd, staleness-aware, worst-case, worst-case-decay, gem, dasgd, spectral, or the full name of a class; did you mean qsgd?
             model.backend              | jax                 | jax                 | one of dl4j, torch, java
             model.batch-norm           | maybe               | maybe               | true or false
-            model.hidden               | 128                 | 128                 | a list, each element a whole number >= 1 and < 2^31
+            model.hidden               | 128                 | 128                 | a list, each element a whole number >= 1 and < 2^31; did you mean [128]?
             model.hidden               | [8, 0]              | [8,0]               | a list, each element a whole number >= 1 and < 2^31
             model.channels             | [8, 8]              | [8,8]               | a list of 3, each element a whole number >= 1 and < 2^31
             name                       | "a b"               | a b                 | 1 to 64 of the characters A-Z a-z 0-9 . _ -

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class IdleSettingsTest {
+final class EffectsTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -24,6 +25,65 @@ final class IdleSettingsTest {
         assertThat(ConfigurationLoader.fromText("data { format = table, table = rows }\n" + setting, "test", List.of())
                         .warnings())
                 .containsExactly(warning);
+    }
+
+    @Test
+    void aStatedDefaultIsNamedUnlessItTurnsSomethingOff() {
+        assertThat(load("outer.momentum = 0.9").warnings())
+                .containsExactly("outer.momentum has no effect with algorithm = qsgd");
+        assertThat(load("problem = quadratic, data.flip = false, model.dropout = 0")
+                        .warnings())
+                .isEmpty();
+        assertThat(load(load("").render()).warnings()).isEmpty();
+    }
+
+    @Test
+    void aSimulationTakesTheKeysOfATrainingUnlessItHasItsOwn() {
+        String training = "coupling.gain = 5, learning-rate.initial = 0.02, optimiser.momentum = 0.5, rounds = 70, ";
+        Configuration taken = load(training + "simulation.expression = \"x^2\"");
+
+        assertThat(taken.warnings()).isEmpty();
+        assertThat(taken.simulates()).isTrue();
+        assertThat(List.of(
+                        Keys.SIMULATION_GAINS,
+                        Keys.SIMULATION_LEARNING_RATE,
+                        Keys.SIMULATION_MOMENTUM,
+                        Keys.SIMULATION_STEPS,
+                        Keys.SIMULATION_LOSS))
+                .map(taken::text)
+                .containsExactly("[5.0]", "0.02", "0.5", "70", "expression");
+        assertThat(load(training + "simulation { gains = [1], steps = 9 }").warnings())
+                .containsExactly(
+                        "rounds has no effect with simulation.steps = 9",
+                        "coupling.gain has no effect with simulation.gains = [1.0]");
+    }
+
+    @Test
+    void anEarlierBehaviourKeepsWhatItRanAndSaysWhatItIgnores() {
+        Configuration earlier = load("behaviour = 6, coupling.period = 5, simulation.noise = 1");
+
+        assertThat(earlier.warnings()).containsExactly("simulation.noise has no effect with problem = images");
+        assertThat(earlier.asSimulation().warnings())
+                .containsExactly("coupling.period has no effect with behaviour = 6");
+        assertThat(earlier.asSimulation().simulatedAt(1).value(Keys.COUPLING_PERIOD))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void scoringNamesWhatOnlyTrainingReads() {
+        assertThat(Configuration.scoringWarnings(List.of("selection.threshold=0.3", "data.label-column=y")))
+                .containsExactly("selection.threshold has no effect on scoring, because training has decided it");
+    }
+
+    @Test
+    void aPyTorchModelWithAStatedGainExchangesAtEveryStep() {
+        String model = "model.python = \"m.py:f\", data.path = t.csv, algorithm = qsgd, coupling.gain = 10";
+
+        assertThat(load(model)
+                        .with(new LongRounds(400, false), OptionalDouble.empty())
+                        .value(Keys.COUPLING_PERIOD))
+                .isEqualTo(1);
+        assertThat(load(model, "behaviour=6").value(Keys.COUPLING_PERIOD)).isEqualTo(16);
     }
 
     private static Configuration load(String file, String... overrides) {

@@ -112,7 +112,10 @@ final class TableSettingsTest {
     void deeplearning4jIsReplacedWithAWarning() {
         Configuration chosen = chosen("model.backend = dl4j", 5000);
         assertThat(chosen.computesInJava()).isTrue();
-        assertThat(chosen.warnings()).singleElement().asString().startsWith("model.backend = dl4j has no effect");
+        assertThat(chosen.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("model.backend has no effect with model.preset = table");
     }
 
     @Test

@@ -9,25 +9,24 @@ import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.report.Html;
 
 /**
- * A cell of a notebook. The cells of both notebooks come from one Markdown file, {@code notebook.md}: a fenced block of Python is a
+ * A cell of a notebook. The cells of both notebooks come from Markdown files such as {@code notebook.md}: a fenced block of Python is a
  * cell of code, what stands between two of them is a cell of text.
  *
  * @param text its lines, without a line feed at the end
  */
 record Cell(Kind kind, String text) {
-    private static final String TEMPLATE = "notebook.md";
     private static final String CODE_BEGINS = "```python";
     private static final String CODE_ENDS = "```";
     private static final int MOST_NAMES = 20;
-    private static final Pattern PLACE = Pattern.compile("\\{\\{(runs|verdict|folder)}}");
+    private static final Pattern PLACE = Pattern.compile("\\{\\{(runs|verdict|higher|folder)}}");
 
     enum Kind {
         MARKDOWN,
         CODE
     }
 
-    static List<Cell> template() {
-        return parse(Html.resource(Cell.class, TEMPLATE));
+    static List<Cell> template(String part) {
+        return parse(Html.resource(Cell.class, part + ".md"));
     }
 
     static List<Cell> parse(String markdown) {
@@ -53,7 +52,7 @@ record Cell(Kind kind, String text) {
     }
 
     /** With the runs' names and the verdict as blocks of Markdown in which no character has a meaning, and the folder as a literal of Python. */
-    Cell filled(List<String> runs, List<String> verdict, String folder) {
+    Cell filled(List<String> runs, List<String> verdict, boolean higherIsBetter, String folder) {
         return new Cell(
                 kind,
                 PLACE.matcher(text)
@@ -61,6 +60,7 @@ record Cell(Kind kind, String text) {
                                 switch (place.group(1)) {
                                     case "runs" -> block(runs);
                                     case "verdict" -> block(verdict);
+                                    case "higher" -> higherIsBetter ? "True" : "False";
                                     default -> NotebookJson.literal(folder);
                                 })));
     }

@@ -57,6 +57,9 @@ final class EarlierExport {
                 BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
             String header = lines.readLine();
             List<String> columns = header == null ? List.of() : Arrays.asList(header.split(","));
+            if (table.name().equals(SweepTable.NAME)) {
+                return SweepTable.hasHeader(columns);
+            }
             return columns.contains(SummaryTable.RUN.name())
                     && columns.stream().allMatch(column -> known.contains(column) || column.startsWith("rule."));
         }

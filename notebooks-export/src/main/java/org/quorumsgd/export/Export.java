@@ -22,6 +22,7 @@ import org.quorumsgd.report.Directory;
 import org.quorumsgd.report.GroupNames;
 import org.quorumsgd.report.OwnFiles;
 import org.quorumsgd.report.RunFiles;
+import org.quorumsgd.report.Sweep;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.MetricsTable;
 import org.quorumsgd.run.Row;
@@ -47,11 +48,13 @@ public final class Export {
     private final List<ComparedRun> withoutFiles;
 
     private final Comparison comparison;
+    private final SweepTable sweep;
 
     private Export(List<ExportedRun> runs, List<ComparedRun> withoutFiles, Comparison comparison) {
         this.runs = runs;
         this.withoutFiles = withoutFiles;
         this.comparison = comparison;
+        this.sweep = new SweepTable(Sweep.of(comparison));
     }
 
     /**
@@ -92,13 +95,11 @@ public final class Export {
     /** Names that no folder of a run can have. */
     private static Set<String> ownFiles() {
         Set<String> names = new HashSet<>(Set.of(NOTEBOOK, ZEPPELIN_NOTE));
-        for (String table : List.of(SUMMARY, RankingTable.SCHEMA.name())) {
-            names.addAll(List.of(table + ".csv", table + ".parquet"));
-        }
-        for (TableSchema table : RunFiles.TABLES) {
-            names.add(table.name() + ".csv");
-            names.add(table.name() + ".parquet");
-        }
+        Stream.concat(
+                        Stream.of(SUMMARY, RankingTable.SCHEMA.name(), SweepTable.NAME),
+                        Stream.concat(RunFiles.TABLES.stream(), RunFiles.SIMULATED.stream())
+                                .map(TableSchema::name))
+                .forEach(table -> names.addAll(List.of(table + ".csv", table + ".parquet")));
         return names;
     }
 
@@ -112,7 +113,14 @@ public final class Export {
         if (!hasMetrics) {
             tables.remove(MetricsTable.SCHEMA);
         }
+        if (simulates()) {
+            tables.addAll(RunFiles.SIMULATED);
+        }
         return tables;
+    }
+
+    private boolean simulates() {
+        return runs.stream().anyMatch(ExportedRun::simulates);
     }
 
     public List<String> names() {
@@ -143,6 +151,9 @@ public final class Export {
         EarlierExport earlier = new EarlierExport(to);
         earlier.check(new SummaryTable(runs).schema(), problems);
         earlier.check(RankingTable.SCHEMA, problems);
+        if (hasSweep()) {
+            earlier.check(sweep.schema(), problems);
+        }
         for (TableSchema table : tables()) {
             earlier.check(ofAllRuns(table), problems);
         }
@@ -175,6 +186,10 @@ public final class Export {
         withoutFiles.forEach(run -> summaries.add(summary.rowWithoutFiles(run)));
         write(to, summary.schema(), summaries);
         write(to, RankingTable.SCHEMA, RankingTable.rows(comparison, runs));
+        if (hasSweep()) {
+            TableSchema ofSweep = sweep.schema();
+            write(to, ofSweep, sweep.rows(ofSweep));
+        }
         for (TableSchema table : tables()) {
             TableSchema ofAllRuns = ofAllRuns(table);
             write(to, table.name(), ofAllRuns, sink -> writeRows(table, ofAllRuns, sink));
@@ -195,9 +210,28 @@ public final class Export {
         return TableSchema.of(table.name(), columns);
     }
 
+    private boolean hasSweep() {
+        return !sweep.sweep().points().isEmpty();
+    }
+
     private List<Cell> cells(String folder) throws IOException {
-        return Cell.template().stream()
-                .map(cell -> cell.filled(names(), comparison.verdict().sentences(), folder))
+        List<String> parts = new ArrayList<>(List.of("notebook"));
+        if (hasSweep()) {
+            parts.add("sweep");
+        }
+        if (simulates()) {
+            parts.add("simulations");
+        }
+        if (runs.isEmpty() || !runs.stream().allMatch(ExportedRun::simulates)) {
+            parts.add("training");
+        }
+        return parts.stream()
+                .flatMap(part -> Cell.template(part).stream())
+                .map(cell -> cell.filled(
+                        names(),
+                        comparison.verdict().sentences(),
+                        sweep.sweep().metric().higherIsBetter(),
+                        folder))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.drawing.Drawing;
+import org.quorumsgd.report.Figure;
 import org.quorumsgd.report.RunFacts;
 import org.quorumsgd.report.RunFiles;
 import org.quorumsgd.report.RunResult;
@@ -30,6 +31,7 @@ record ExportedRun(
     /** Reads everything there is, so that all that is wrong comes to light. */
     static ExportedRun read(RunFiles files, RunFacts facts) {
         RunFiles.TABLES.forEach(table -> files.forEach(table, row -> {}));
+        RunFiles.SIMULATED.forEach(table -> files.forEach(table, row -> {}));
         return new ExportedRun(
                 facts.directory().name(),
                 "",
@@ -44,7 +46,14 @@ record ExportedRun(
         return new ExportedRun(newName, newGroup, facts, forecast, files, vectors, result);
     }
 
+    boolean simulates() {
+        return !result.ends().isEmpty();
+    }
+
     Drawing figure() {
+        if (simulates()) {
+            return Figure.ofSimulation(files, facts).drawing();
+        }
         List<Row> rounds = new ArrayList<>();
         files.forEach(RoundsTable.SCHEMA, rounds::add);
         int agents = facts.manifest().agents();

@@ -14,6 +14,8 @@ public enum PageFile {
     SCRIPT("quorum.js"),
     /** The section about the delivered model. */
     MODEL_SCRIPT("model.js"),
+    /** The plot of a sweep over its parameters. */
+    SWEEP_SCRIPT("sweep.js"),
     /** The comparison of several runs. */
     BATCH_SCRIPT("batch.js"),
     STYLE("quorum.css"),

@@ -33,7 +33,11 @@ public final class ComparisonPage {
     /** The best configurations, which the others can be compared with. */
     private static final int BASELINES = 30;
 
+    /** So many points of a sweep's plot take about as much room as one row of a ranking. */
+    private static final int POINTS_OF_A_ROW = 5;
+
     private final int most;
+    private final StabilityRatios limits = new StabilityRatios();
     private final Function<ComparedRun, @Nullable String> links;
     private final Map<SeedGroup, Map<String, Object>> curves = new HashMap<>();
 
@@ -85,6 +89,10 @@ public final class ComparisonPage {
             rankings.add(ranking(ranking, shown));
         }
         json.put("rankings", rankings);
+        Sweep sweep = Sweep.of(comparison, limits);
+        json.put(
+                "sweep",
+                sweep.points().isEmpty() || sweep.points().size() / POINTS_OF_A_ROW > most ? null : sweep.json());
         json.put("nights", nights == null ? null : nights.limitedTo(listed, most));
         return json;
     }
@@ -148,8 +156,7 @@ public final class ComparisonPage {
         for (int row = 0; row < shown.size(); row++) {
             int index = shown.get(row);
             if (ranking.rank(index) != null && (index < BASELINES || index == ranking.baseline())) {
-                List<SeedDifference> all =
-                        SeedDifference.to(ranking.groups().get(index), ranking.groups(), ranking.metric());
+                List<SeedDifference> all = ranking.differencesTo(index);
                 json.put(
                         row,
                         shown.stream()

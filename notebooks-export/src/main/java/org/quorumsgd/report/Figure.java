@@ -23,6 +23,11 @@ public record Figure(String name, Drawing drawing) {
                 new Drawing(WIDTH, HEIGHT, graphics -> panel.paint(graphics, 0, TOP, WIDTH - RIGHT, HEIGHT - TOP)));
     }
 
+    /** Returns the loss of a simulation over its steps, with a line for each gain. */
+    public static Figure ofSimulation(RunFiles files, RunFacts facts) {
+        return SimulationFigures.loss(SimulationDetails.read(files, facts));
+    }
+
     public void writeSvg(OutputStream out) throws IOException {
         drawing.writeSvg(out);
     }

@@ -3,6 +3,7 @@ package org.quorumsgd.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** Puts rankings into words. Each sentence names its metric, because it may be quoted alone. */
@@ -34,39 +35,69 @@ final class Findings {
     }
 
     private static List<String> of(Ranking ranking) {
-        List<SeedGroup> ranked = ranking.ranked();
-        if (ranked.isEmpty()) {
+        List<SeedGroup> rivals = ranking.rivals();
+        if (rivals.isEmpty()) {
             return List.of("No run has delivered a model with a result.");
         }
         RankingMetric metric = ranking.metric();
-        SeedGroup best = ranked.get(0);
-        List<String> equal = ranked.stream()
-                .filter(group -> best.isLevelWith(group, metric))
-                .map(SeedGroup::name)
-                .toList();
+        SeedGroup best = rivals.get(0);
+        List<SeedDifference> differences = ranking.differencesTo(0);
+        List<String> equal = names(rivals, at -> best.isLevelWith(rivals.get(at), metric));
+        // Means over different seeds may mislead.
+        List<String> better = names(
+                rivals,
+                at -> differences.get(at).isCertain() && !differences.get(at).isCertainlyWorse(metric));
         int seeds = best.bySeed(metric).size();
-        String subject = ranked.size() == 1
+        String subject = ranking.ranked().size() == 1
                 ? best.name()
-                : equal.size() > 1 ? listed(equal) + " are equally good" : best.name() + " is best";
+                : !better.isEmpty()
+                        ? best.name() + " has the best mean"
+                        : equal.size() > 1 ? listed(equal) + " are equally good" : best.name() + " is best";
         List<String> sentences = new ArrayList<>();
         sentences.add(subject + ": " + metric.name() + " "
                 + Digits.of(best.results(metric.key()).mean(), 3) + ", "
-                + (seeds == 1 ? "one seed" : "the mean of " + seeds + " seeds") + ".");
+                + (seeds == 1 ? "one seed" : "the mean of " + seeds + " seeds")
+                + (best.lostShare() > 0 ? ", but " + best.losses() : "") + ".");
         sentences.addAll(ranking.remarks());
-        if (ranking.baseline() > 0) {
+        int baseline = ranking.baseline();
+        if (baseline > 0
+                && baseline < rivals.size()
+                && !equal.contains(rivals.get(baseline).name())) {
             againstBaseline(ranking).ifPresent(sentences::add);
         }
-        if (ranked.size() > equal.size()) {
-            sentences.add(others(ranked, metric));
+        if (!better.isEmpty()) {
+            sentences.add("On the seeds that they share, its " + metric.name() + " is significantly worse than that of "
+                    + listed(better) + ".");
+        } else if (rivals.size() > equal.size()) {
+            sentences.add(others(ranking, differences));
         }
+        lost(ranking).ifPresent(sentences::add);
         return sentences;
+    }
+
+    private static List<String> names(List<SeedGroup> groups, IntPredicate isWanted) {
+        return IntStream.range(0, groups.size())
+                .filter(isWanted)
+                .mapToObj(at -> groups.get(at).name())
+                .toList();
+    }
+
+    /** Those with a result come first, since their means may look better than the winner's. */
+    private static Optional<String> lost(Ranking ranking) {
+        List<String> lost = ranking.groups().stream()
+                .skip(ranking.rivals().size())
+                .filter(group -> group.lostShare() > 0)
+                .map(group -> group.name() + " (" + group.losses() + ")")
+                .toList();
+        return lost.isEmpty()
+                ? Optional.empty()
+                : Optional.of("Ranked lower for their lost runs: " + listed(lost) + ".");
     }
 
     private static Optional<String> againstBaseline(Ranking ranking) {
         RankingMetric metric = ranking.metric();
         SeedGroup baseline = ranking.groups().get(ranking.baseline());
-        SeedDifference difference =
-                SeedDifference.to(baseline, ranking.ranked(), metric).get(0);
+        SeedDifference difference = ranking.differencesTo(ranking.baseline()).get(0);
         if (difference.seeds() == 0) {
             return Optional.empty();
         }
@@ -83,20 +114,24 @@ final class Findings {
                                         : ", which is not significant."));
     }
 
-    private static String others(List<SeedGroup> ranked, RankingMetric metric) {
-        List<SeedDifference> differences = SeedDifference.to(ranked.get(0), ranked, metric);
-        if (differences.stream().allMatch(difference -> Double.isNaN(difference.halfWidth()))) {
+    private static String others(Ranking ranking, List<SeedDifference> differences) {
+        List<SeedGroup> rivals = ranking.rivals();
+        RankingMetric metric = ranking.metric();
+        if (differences.stream().limit(rivals.size()).allMatch(difference -> Double.isNaN(difference.halfWidth()))) {
             return "With fewer than two common seeds, differences in " + metric.name()
                     + " cannot be tested for significance.";
         }
-        List<String> alike = IntStream.range(1, ranked.size())
-                .filter(at -> !differences.get(at).isCertainlyWorse(metric)
-                        && !ranked.get(0).isLevelWith(ranked.get(at), metric))
-                .mapToObj(at -> ranked.get(at).name())
-                .toList();
+        List<String> alike = names(
+                rivals,
+                at -> !differences.get(at).isCertainlyWorse(metric)
+                        && !rivals.get(0).isLevelWith(rivals.get(at), metric));
         String rate = " (false alarm rate 1 in " + Math.round(1 / SeedDifference.FALSE_ALARMS) + ").";
+        String which = ranking.groups().stream()
+                        .anyMatch(group -> group.lostShare() > rivals.get(0).lostShare())
+                ? " that have lost no more runs"
+                : "";
         return alike.isEmpty()
-                ? "All other configurations have a significantly worse " + metric.name() + rate
+                ? "All other configurations" + which + " have a significantly worse " + metric.name() + rate
                 : "These seeds cannot distinguish its " + metric.name() + " from that of " + listed(alike) + rate;
     }
 

@@ -61,10 +61,10 @@ public record NextStep(String text, @Nullable String command) {
     }
 
     private static NextStep after(Ranking ranking, @Nullable BatchCommands commands) {
-        List<SeedGroup> ranked = ranking.ranked();
+        List<SeedGroup> ranked = ranking.rivals();
         RankingMetric metric = ranking.metric();
         SeedGroup best = ranked.get(0);
-        List<SeedDifference> differences = SeedDifference.to(best, ranked, metric);
+        List<SeedDifference> differences = ranking.differencesTo(0);
         List<Integer> close = IntStream.range(1, ranked.size())
                 .filter(at ->
                         !differences.get(at).isCertainlyWorse(metric) && !best.isLevelWith(ranked.get(at), metric))
@@ -72,6 +72,9 @@ public record NextStep(String text, @Nullable String command) {
                 .toList();
         if (close.isEmpty()) {
             return use(ranking, "");
+        }
+        if (close.stream().anyMatch(at -> differences.get(at).isCertain())) {
+            return new NextStep("Run all configurations to their end with the same seeds", null);
         }
         SeedDifference second = differences.get(close.get(0));
         int seeds = second.seeds();

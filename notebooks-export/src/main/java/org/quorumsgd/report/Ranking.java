@@ -7,6 +7,7 @@ import static org.quorumsgd.run.RoundsTable.VALIDATION_ERROR;
 import static org.quorumsgd.run.RoundsTable.VALIDATION_LOSS;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import org.quorumsgd.run.Column;
 
 /**
  * The configurations of one data set in the order of their delivered models. The validation rows choose the winner, so that its test figure is an
- * honest estimate.
+ * honest estimate. A configuration with a larger share of diverged or failed runs ranks lower, whatever its other runs have reached.
  *
  * @param data the name of the data set; empty if the comparison has no other
  * @param groups the best first, and those without a result last
@@ -69,7 +70,11 @@ public record Ranking(
         }
         List<SeedGroup> ranked = groups.stream()
                 .map(group -> Map.entry(group, cost(group, metric)))
-                .sorted(Map.Entry.comparingByValue())
+                .sorted(Comparator.comparing((Map.Entry<SeedGroup, Double> entry) ->
+                                entry.getValue().isNaN())
+                        .thenComparingDouble(entry ->
+                                entry.getValue().isNaN() ? 0 : entry.getKey().lostShare())
+                        .thenComparing(Map.Entry::getValue))
                 .map(Map.Entry::getKey)
                 .toList();
         List<Integer> ranks = new ArrayList<>();
@@ -136,6 +141,23 @@ public record Ranking(
     /** Returns the groups that have a result. */
     List<SeedGroup> ranked() {
         return groups.subList(0, ranks.size());
+    }
+
+    /** Returns the best group and those that have lost no more runs. Only their means can be compared. */
+    List<SeedGroup> rivals() {
+        return ranked().stream()
+                .filter(group -> group.lostShare() == groups.get(0).lostShare())
+                .toList();
+    }
+
+    /** Returns how far each group is from the one at an index. Its pair with the best has the same interval from either side. */
+    List<SeedDifference> differencesTo(int index) {
+        List<SeedDifference> differences = new ArrayList<>(SeedDifference.to(groups.get(index), groups, metric));
+        if (index > 0) {
+            SeedDifference toBest = differencesTo(0).get(index);
+            differences.set(0, new SeedDifference(toBest.seeds(), -toBest.value(), toBest.halfWidth()));
+        }
+        return differences;
     }
 
     /** Returns the rank of the group at an index, or null if it has no result. */

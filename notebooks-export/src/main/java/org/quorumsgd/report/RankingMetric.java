@@ -14,6 +14,9 @@ import org.quorumsgd.run.Column;
  * @param name as people read it
  */
 public record RankingMetric(String key, String name, boolean higherIsBetter) {
+    /** The mean loss of the quorum variables at the end, at the best of a run's gains. */
+    static final RankingMetric OF_SIMULATIONS = new RankingMetric("train_loss", "final loss", false);
+
     private static final String VALIDATION = "validation";
 
     /** Returns a column of {@code rounds.csv} that is better the lower it is. */

@@ -60,7 +60,9 @@ final class ReportPage {
                 PageFile.CHART_LICENSE.text(),
                 PageFile.CHART_SCRIPT.text(),
                 PageFile.SCRIPT.text() + PageFile.MODEL_SCRIPT.text(),
-                PageFile.BATCH_SCRIPT.text() + Html.resource(ReportPage.class, "report.js"),
+                PageFile.SWEEP_SCRIPT.text()
+                        + PageFile.BATCH_SCRIPT.text()
+                        + Html.resource(ReportPage.class, "report.js"),
                 page,
                 PageJson.text(details));
     }

@@ -17,6 +17,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.QuorumHash;
 
@@ -48,7 +49,17 @@ record RunData(String source, Map<String, String> definition, Map<String, String
             Keys.QUADRATIC_DIMENSION,
             Keys.QUADRATIC_CURVATURE,
             Keys.QUADRATIC_NOISE_VARIANCE,
-            Keys.QUADRATIC_EXAMPLES);
+            Keys.QUADRATIC_EXAMPLES,
+            Keys.SIMULATION_LOSS,
+            Keys.SIMULATION_EXPRESSION,
+            Keys.SIMULATION_DIMENSION,
+            Keys.SIMULATION_SCALE,
+            Keys.SIMULATION_QUARTIC,
+            Keys.SIMULATION_QUADRATIC,
+            Keys.SIMULATION_LINEAR,
+            Keys.SIMULATION_AMPLITUDES,
+            Keys.SIMULATION_FREQUENCIES,
+            Keys.SIMULATION_CURVATURE);
 
     /** They choose the period of a split by time. In any other split they only change the size of a sample. */
     private static final Set<String> FRACTIONS = names(Keys.DATA_TEST_FRACTION, Keys.DATA_VALIDATION_FRACTION);
@@ -74,7 +85,9 @@ record RunData(String source, Map<String, String> definition, Map<String, String
             definition.put("task", "regression");
         }
         Function<String, Optional<String>> text = key -> ConfigurationText.text(manifest.configuration(), key);
-        String place = text.apply(Keys.DATA_TABLE.name())
+        String place = text.apply(Keys.PROBLEM.name())
+                .filter(ProblemName.SIMULATION.label()::equals)
+                .or(() -> text.apply(Keys.DATA_TABLE.name()))
                 .or(() -> text.apply(Keys.DATA_PATH.name()))
                 .or(() -> text.apply(Keys.DATA_FORMAT.name()))
                 .orElse("");

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.page.Alarm;
 import org.quorumsgd.page.AlarmRules;
 import org.quorumsgd.page.KeptRounds;
+import org.quorumsgd.page.LayerSeries;
 import org.quorumsgd.page.OwnSeries;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.Column;
@@ -31,6 +32,7 @@ import org.quorumsgd.run.Summary;
  * @param rounds those that are kept, in their order
  * @param last the newest, in their order
  * @param layers rows of the newest round in layers.csv
+ * @param layerSeries those of some rounds
  * @param order of the commits, where it was recorded
  * @param staleness of the commits of agents in their own time
  * @param alarms in the order in which they began
@@ -45,6 +47,7 @@ record RunDetails(
         List<Row> last,
         AgentsDigest agents,
         List<Row> layers,
+        LayerSeries layerSeries,
         OrderDigest order,
         StalenessDigest staleness,
         List<Alarm> alarms,
@@ -84,12 +87,15 @@ record RunDetails(
         AgentsDigest agents = new AgentsDigest(columns);
         files.forEach(AgentsTable.SCHEMA, agents::add);
         List<Row> layers = new ArrayList<>();
+        LayerSeries layerSeries = new LayerSeries();
         files.forEach(LayersTable.SCHEMA, row -> {
             if (!layers.isEmpty() && layers.get(0).whole(LayersTable.ROUND) != row.whole(LayersTable.ROUND)) {
+                addRound(layers, columns, layerSeries);
                 layers.clear();
             }
             layers.add(row);
         });
+        addRound(layers, columns, layerSeries);
         OrderDigest order = new OrderDigest();
         files.forEach(OrderTable.SCHEMA, order::add);
         StalenessDigest staleness = new StalenessDigest();
@@ -113,10 +119,25 @@ record RunDetails(
                 List.copyOf(last),
                 agents,
                 List.copyOf(layers),
+                layerSeries,
                 order,
                 staleness,
                 rules.alarms(),
                 own);
+    }
+
+    private static void addRound(List<Row> layers, Set<Long> wanted, LayerSeries series) {
+        if (!layers.isEmpty() && wanted.contains(layers.get(0).whole(LayersTable.ROUND))) {
+            series.add(
+                    layers.get(0).whole(LayersTable.ROUND),
+                    LayerSeries.Round.of(
+                            layers.stream()
+                                    .map(row -> String.valueOf(row.text(LayersTable.BLOCK)))
+                                    .toList(),
+                            layers.stream()
+                                    .map(row -> row.number(LayersTable.SPREAD))
+                                    .toList()));
+        }
     }
 
     /** Whether agents went in their own time. */

@@ -16,8 +16,11 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.CurvesTable;
+import org.quorumsgd.run.DensityTable;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
+import org.quorumsgd.run.LandscapeTable;
 import org.quorumsgd.run.LayersTable;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.MetricsTable;
@@ -25,6 +28,7 @@ import org.quorumsgd.run.OrderTable;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.run.SimulationsTable;
 import org.quorumsgd.run.StalenessTable;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.run.TableReader;
@@ -42,6 +46,10 @@ public final class RunFiles {
             MetricsTable.SCHEMA,
             OrderTable.SCHEMA,
             StalenessTable.SCHEMA);
+
+    /** Those of a simulation. */
+    public static final List<TableSchema> SIMULATED =
+            List.of(CurvesTable.SCHEMA, SimulationsTable.SCHEMA, DensityTable.SCHEMA, LandscapeTable.SCHEMA);
 
     private static final String SUMMARY = "summary.json";
     private static final String THEORY = "theory.json";

@@ -57,6 +57,7 @@ record RunReport(RunDetails run, String title) implements Report {
         json.put("table", PageJson.columns(run.last(), RunDetails.MEASURES));
         json.put("own", run.own().json());
         json.put("perAgent", perAgent());
+        json.put("perLayer", run.layerSeries().json());
         if (!run.staleness().isEmpty()) {
             json.put("staleness", run.staleness().json());
         }

@@ -2,6 +2,7 @@ package org.quorumsgd.report;
 
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,9 +13,11 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.CurvesTable;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.MetricsTable;
 import org.quorumsgd.run.RoundsTable;
+import org.quorumsgd.run.Row;
 import org.quorumsgd.run.Summary;
 
 /**
@@ -25,6 +28,7 @@ import org.quorumsgd.run.Summary;
  * @param stated the metric by which it selects its model, unless that is the loss
  * @param values the figures of its delivered model by their keys, or the newest ones if it has none
  * @param hasModel false for an analytic problem, which has nothing to score with
+ * @param ends the last row of each gain's curve in a simulation; empty in a training
  */
 public record RunResult(
         Directory directory,
@@ -40,7 +44,8 @@ public record RunResult(
         Map<String, Double> values,
         List<String> warnings,
         Optional<GateVerdict> gate,
-        boolean hasModel) {
+        boolean hasModel,
+        List<Row> ends) {
     /** The key of the wall time of a run that has ended. */
     static final String SECONDS = "seconds";
 
@@ -59,7 +64,15 @@ public record RunResult(
     public static RunResult read(RunFiles files, RunFacts facts) {
         Manifest manifest = facts.manifest();
         Map<String, String> settings = facts.configuration();
-        boolean isAnalytic = ProblemName.QUADRATIC.label().equals(settings.get(Keys.PROBLEM.name()));
+        Map<Double, Row> ends = new LinkedHashMap<>();
+        files.forEach(CurvesTable.SCHEMA, row -> ends.put(row.number(CurvesTable.GAIN), row));
+        String problem = settings.get(Keys.PROBLEM.name());
+        boolean simulates = !ends.isEmpty() || ProblemName.SIMULATION.label().equals(problem);
+        Map<String, Double> values = values(files, facts.summary());
+        ends.values().stream()
+                .map(end -> end.number(CurvesTable.LOSS))
+                .filter(Double::isFinite)
+                .forEach(loss -> values.merge(RoundsTable.TRAIN_LOSS.name(), loss, Math::min));
         return new RunResult(
                 facts.directory(),
                 facts.status(),
@@ -72,11 +85,14 @@ public record RunResult(
                         .map(key -> settings.getOrDefault(key.name(), ""))
                         .toList(),
                 settings.get(Keys.MODEL_PYTHON.name()) + " " + settings.get(Keys.PYTHON_ARGUMENTS.name()),
-                RankingMetric.statedIn(manifest.configuration()),
-                values(files, facts.summary()),
+                simulates
+                        ? Optional.of(RankingMetric.OF_SIMULATIONS)
+                        : RankingMetric.statedIn(manifest.configuration()),
+                values,
                 Objects.requireNonNullElse(files.orProblem(() -> WarningsFile.read(facts.directory())), List.of()),
                 facts.gate(),
-                !isAnalytic);
+                !simulates && !ProblemName.QUADRATIC.label().equals(problem),
+                List.copyOf(ends.values()));
     }
 
     private static Map<String, Double> values(RunFiles files, @Nullable Summary summary) {

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
  * @param name no other group of its comparison has it
  */
 public record SeedGroup(String name, List<ComparedRun> runs) {
+    static final String DIVERGED = "diverged";
+    private static final String FAILED = "failed";
+
     /** Returns the runs that have delivered a model. Only their figures count. */
     Stream<RunResult> done() {
         return runs.stream().filter(ComparedRun::isDone).map(ComparedRun::begun);
@@ -43,10 +46,26 @@ public record SeedGroup(String name, List<ComparedRun> runs) {
         return runs.stream().anyMatch(run -> run.status().equals(status));
     }
 
-    /** Returns whether both have the same mean, but for the rounding of their sums. */
+    long count(String status) {
+        return runs.stream().filter(run -> run.status().equals(status)).count();
+    }
+
+    /** Returns the share of its runs that have diverged or failed. */
+    double lostShare() {
+        return (double) (count(DIVERGED) + count(FAILED)) / runs.size();
+    }
+
+    /** Returns a text such as {@code 3 of 4 seeds diverged}, for a group that has lost some. */
+    String losses() {
+        String how = count(FAILED) == 0 ? DIVERGED : count(DIVERGED) == 0 ? FAILED : DIVERGED + " or " + FAILED;
+        return runs.size() == 1 ? how : count(DIVERGED) + count(FAILED) + " of " + runs.size() + " seeds " + how;
+    }
+
+    /** Returns whether both have lost as many runs and have the same mean, but for the rounding of their sums. */
     boolean isLevelWith(SeedGroup other, RankingMetric metric) {
         double mean = results(metric.key()).mean();
-        return Math.abs(mean - other.results(metric.key()).mean()) <= 1e-12 * Math.abs(mean);
+        return lostShare() == other.lostShare()
+                && Math.abs(mean - other.results(metric.key()).mean()) <= 1e-12 * Math.abs(mean);
     }
 
     /** Returns the runs that curves show: those that are done or under way, or else any that have begun. */

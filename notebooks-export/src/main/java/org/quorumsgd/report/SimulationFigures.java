@@ -56,6 +56,12 @@ final class SimulationFigures {
         return List.copyOf(figures.figures);
     }
 
+    static Figure loss(SimulationDetails run) {
+        SimulationFigures figures = new SimulationFigures(run);
+        figures.losses();
+        return figures.figures.get(0);
+    }
+
     /** Loss and smoothed loss are brought to the height of the densities: their scale means nothing here. */
     private void densities() {
         List<Panel> panels = new ArrayList<>();

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.CurvesTable;
 import org.quorumsgd.run.Row;
@@ -25,12 +27,14 @@ record SimulationReport(SimulationDetails run) implements Report {
             pre { background: #f4f4f4; padding: 1em; overflow: auto; }
             table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
             th, td { padding: 0.25em 1em; text-align: right; border-bottom: 1px solid #ddd; }
+            .warning { color: #b42318; }
             th { font-weight: normal; color: #666; }
             </style>
             </head>
             <body>
             <h1>%1$s</h1>
             <p>%2$s</p>
+            %6$s
             %3$s
             %4$s
             <details><summary>Configuration</summary><pre>%5$s</pre></details>
@@ -65,7 +69,12 @@ record SimulationReport(SimulationDetails run) implements Report {
                         + (run.dimension() == 1 ? " dimension" : " dimensions")),
                 table(),
                 pictures,
-                Html.escaped(ConfigurationText.hocon(run.facts().manifest().configuration())));
+                Html.escaped(ConfigurationText.hocon(run.facts().manifest().configuration())),
+                Stream.concat(
+                                Stream.ofNullable(run.facts().failure()),
+                                WarningsFile.read(run.facts().directory()).stream())
+                        .map(text -> "<p class=\"warning\">" + Html.escaped(text) + "</p>")
+                        .collect(Collectors.joining("\n")));
     }
 
     /** Of each gain, what the first and the last row of its curves say. */

@@ -2,8 +2,6 @@ package org.quorumsgd.report;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -21,12 +19,12 @@ public final class WarningsFile {
 
     /** Returns each warning of several runs once, after the name of the first run that has it. */
     static List<String> merged(Map<String, List<String>> byRun) {
-        Map<String, List<String>> names = new LinkedHashMap<>();
-        byRun.forEach((run, warnings) -> warnings.forEach(warning ->
-                names.computeIfAbsent(warning, first -> new ArrayList<>()).add(run)));
-        List<String> lines = new ArrayList<>();
-        names.forEach((warning, of) ->
-                lines.add(of.get(0) + (of.size() > 1 ? " and " + (of.size() - 1) + " more" : "") + ": " + warning));
-        return lines;
+        return SharedWarning.of(byRun).stream()
+                .map(warning -> {
+                    int others = warning.runs().size() - 1;
+                    return warning.runs().get(0) + (others > 0 ? " and " + others + " more" : "") + ": "
+                            + warning.text();
+                })
+                .toList();
     }
 }

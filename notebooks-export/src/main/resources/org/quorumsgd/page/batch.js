@@ -6,7 +6,7 @@
  */
 'use strict';
 const Batch = (() => {
-  const {main, el, colour, format, duration, SortedTable, Chart, COLOURS} = Quorum;
+  const {main, el, svg, colour, format, duration, SortedTable, Chart, COLOURS} = Quorum;
   const SHOWN = 5;
   const MOST_ROWS = 30;
   let source;
@@ -185,13 +185,6 @@ const Batch = (() => {
     return el('span', null, count, others.length ? el('small', null, others.join(', ')) : null);
   }
 
-  function svg(tag, attributes, ...children) {
-    const node = document.createElementNS('http://www.w3.org/2000/svg', tag);
-    Object.entries(attributes).forEach(([name, value]) => node.setAttribute(name, value));
-    node.append(...children);
-    return node;
-  }
-
   /** The last nights, with tonight's change; what differs by a tenth fills the height, so that equal numbers are a flat line. */
   function curve(means, dates, change) {
     const known = (means ?? []).filter(value => value != null);
@@ -297,7 +290,7 @@ const Batch = (() => {
 
   // ---- The page
 
-  const parts = Object.fromEntries(['heading', 'running', 'answers', 'tools', 'axes', 'best', 'ranking'].map(name => [name, el('div', {id: 'quorum-' + name})]));
+  const parts = Object.fromEntries(['heading', 'running', 'answers', 'sweep', 'tools', 'axes', 'best', 'ranking'].map(name => [name, el('div', {id: 'quorum-' + name})]));
   const shown = new Map();
 
   /** Fills a part only if its data have changed, so that what the reader has opened or selected stays. */
@@ -312,7 +305,7 @@ const Batch = (() => {
     Object.entries({answers: 'answers', tools: 'links', axes: 'links', best: 'charts'}).forEach(([name, style]) => parts[name].classList.add(style));
     parts.tools.append(parts.axes, Quorum.smoothingChoice(),
       el('span', {class: 'hint'}, 'A line is the mean over the seeds, and its band goes from the lowest to the highest. Drag to zoom.'));
-    main.append(parts.heading, parts.running, parts.answers, parts.tools, parts.best, parts.ranking);
+    main.append(parts.heading, parts.running, parts.answers, parts.sweep, parts.tools, parts.best, parts.ranking);
     panels.push({host: parts.best, wanted: [], charts: new Map()});
     Quorum.follow(from, view => {
       range = view;
@@ -326,7 +319,8 @@ const Batch = (() => {
     changed(parts.heading, [data.title, data.ended, data.times, state.note], () => [
       el('h2', null, data.title), el('p', null, [data.ended, data.times, state.note].filter(Boolean).join('; '))]);
     changed(parts.running, state.progress, () => (state.progress ? progress(state.progress) : []));
-    changed(parts.answers, [{...data, rankings: null, drawn: null}, {...state, progress: Boolean(state.progress)}], () => answers(data, state));
+    changed(parts.answers, [{...data, rankings: null, drawn: null, sweep: null}, {...state, progress: Boolean(state.progress)}], () => answers(data, state));
+    Sweep.show(parts.sweep, data.sweep);
     if (shown.get(parts.ranking) === JSON.stringify(data)) return;
     shown.set(parts.ranking, JSON.stringify(data));
     groups = data.rankings.flatMap(ranking => ranking.groups);

@@ -5,7 +5,7 @@
 'use strict';
 
 const DeliveredModel = (() => {
-  const {el, format} = Quorum;
+  const {el, svg, format} = Quorum;
   const [WIDTH, HEIGHT, LEFT, RIGHT, TOP, BOTTOM] = [420, 290, 62, 14, 10, 44];
   /** With more classes, a list of the most frequent mistakes replaces the confusion matrix. */
   const LARGEST_MATRIX = 40;
@@ -20,13 +20,6 @@ const DeliveredModel = (() => {
   const footnote = text => el('p', {class: 'note'}, text);
 
   // ---- Plots
-
-  function svg(tag, attributes, ...children) {
-    const node = document.createElementNS('http://www.w3.org/2000/svg', tag);
-    Object.entries(attributes ?? {}).forEach(([name, value]) => node.setAttribute(name, value));
-    node.append(...children);
-    return node;
-  }
 
   /** Round values between two limits, about five of them. */
   function ticks([low, high]) {
@@ -253,19 +246,26 @@ const DeliveredModel = (() => {
   }
 
   /** Returns the section's nodes; none for a run that has not delivered a model to speak of. */
-  function section({summary, evaluation}) {
+  /** What stands at the top of the page. */
+  function outcome({summary, evaluation}) {
     if (!evaluation && !summary.delivered?.best && !summary.delivered?.final_model) return [];
     return [
-      el('h3', null, 'Model'),
       el('p', {id: 'quorum-delivered'}, sentences(summary, evaluation)),
       evaluation?.warning && el('p', {class: 'warning', role: 'alert'}, evaluation.warning),
-      evaluation && el('div', {class: 'charts'}, metrics(evaluation), evaluation.classes.length ? confusion(evaluation) : null,
-        roc(evaluation), calibration(evaluation), residuals(evaluation), overTime(evaluation), importance(evaluation, summary.delivered?.members),
-        evaluation.effects ? segments(evaluation) : null),
-      ...(evaluation?.effects ? dependence(evaluation, summary.delivered?.members) : []),
-      el('h3', null, 'Training'),
     ].filter(Boolean);
   }
 
-  return {section};
+  /** What follows the charts of the training. */
+  function section({summary, evaluation}) {
+    if (!evaluation) return [];
+    return [
+      el('h3', null, 'Model'),
+      el('div', {class: 'charts'}, metrics(evaluation), evaluation.classes.length ? confusion(evaluation) : null,
+        roc(evaluation), calibration(evaluation), residuals(evaluation), overTime(evaluation), importance(evaluation, summary.delivered?.members),
+        evaluation.effects ? segments(evaluation) : null),
+      ...(evaluation.effects ? dependence(evaluation, summary.delivered?.members) : []),
+    ].filter(Boolean);
+  }
+
+  return {outcome, section};
 })();

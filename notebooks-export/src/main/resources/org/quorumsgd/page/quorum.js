@@ -21,6 +21,7 @@ const Quorum = (() => {
   const measure = (key, label) => ({key, label});
   const varies = values => new Set(values.filter(value => value != null)).size > 1;
   const errorUnit = run => ((valuesOf(run).get('model.loss') ?? 'cross-entropy') === 'cross-entropy' ? 'misclassified fraction' : '1 − R²');
+  const LAYERS = {title: 'Spread of each layer', unit: 'part of the spread', log: true, series: []};
   const CHARTS = [
     {title: 'Loss', unit: 'loss', alarms: ['Diverging'], marksChoice: true, series: [
       measure('train_loss', 'train, mean of agents'), measure('validation_loss', 'validation'), measure('test_loss', 'test')]},
@@ -28,6 +29,10 @@ const Quorum = (() => {
       {...measure('validation_error', 'validation'), colour: 1}, {...measure('test_error', 'test'), colour: 2}]}, // those of the losses
     {title: 'Spread of the agents', unit: '(1/p) Σ |xⁱ − x̄|²', log: true, alarms: ['Desynchronized', 'Collapsed'], series: [
       measure('spread', 'spread'), {label: 'theory’s bound', dash: [6, 4], of: run => run.spreadBound}]},
+    LAYERS,
+    {title: 'Distortion of the centre’s gradient', unit: 'distortion', log: true, series: [measure('distortion', 'distortion')]},
+    {title: 'Noise of the centre’s gradient', unit: 'centre / agent', series: [
+      measure('noise_ratio', 'measured'), {label: '1/√p, independent agents', dash: [6, 4], of: run => 1 / Math.sqrt(run.agents)}]},
     {title: 'Length of a round', unit: 'steps', series: [measure('local_steps', 'local steps')]},
     {title: 'Steered rate and pull', unit: 'factor', needs: 'rate_factor', series: [
       measure('rate_factor', 'factor on the learning rate'), measure('pull', 'pull, η k')]},
@@ -45,8 +50,6 @@ const Quorum = (() => {
     {title: 'Learning rate', unit: 'η', series: [measure('learning_rate', 'learning rate')]},
     {title: 'Pull on the quorum variable', unit: 'factor', series: [{...measure('pull', 'pull'), unless: 'rate_factor'}]},
     {title: 'Coupling gain', unit: 'k', drawn: values => values.some(value => value), series: [{...measure('coupling_gain', 'gain'), unless: 'rate_factor'}]},
-    {title: 'Noise of the centre’s gradient', unit: 'centre / agent', series: [
-      measure('noise_ratio', 'measured'), {label: '1/√p, independent agents', dash: [6, 4], of: run => 1 / Math.sqrt(run.agents)}]},
     {title: 'Time of a round', unit: 'seconds', log: true, needs: 'slowest_agent_seconds', alarms: ['Agent stuck'], series: [
       measure('slowest_agent_seconds', 'compute, slowest agent'), measure('broadcast_seconds', 'broadcast'), measure('gather_seconds', 'gather'),
       measure('driver_seconds', 'driver'), measure('evaluation_seconds', 'evaluation'),
@@ -92,6 +95,13 @@ const Quorum = (() => {
       else if (value != null) node.setAttribute(name, value);
     }
     node.append(...children.filter(child => child != null));
+    return node;
+  }
+
+  function svg(tag, attributes, ...children) {
+    const node = document.createElementNS('http://www.w3.org/2000/svg', tag);
+    Object.entries(attributes ?? {}).forEach(([name, value]) => node.setAttribute(name, value));
+    node.append(...children);
     return node;
   }
 
@@ -555,7 +565,7 @@ const Quorum = (() => {
 
   async function runPage() {
     const id = source.id();
-    const parts = Object.fromEntries(['heading', 'words', 'failure', 'alarms', 'links', 'model', 'progress', 'tiles', 'time', 'tools', 'charts', 'rows', 'configuration']
+    const parts = Object.fromEntries(['heading', 'words', 'failure', 'alarms', 'links', 'outcome', 'progress', 'tiles', 'time', 'tools', 'charts', 'model', 'rows', 'configuration']
       .map(name => [name, el('div', {id: 'quorum-' + name})]));
     main.append(...Object.values(parts));
     parts.charts.className = 'charts';
@@ -593,7 +603,10 @@ const Quorum = (() => {
       parts.alarms.replaceChildren(...(run.alarms.length ? [alarmList(run)] : []));
       parts.links.className = 'links';
       parts.links.replaceChildren(...source.links.of(run).map(([text, address, download]) => el('a', {href: address, download}, text)));
-      if (run.summary && !parts.model.childElementCount) parts.model.append(...DeliveredModel.section(run));
+      if (run.summary && !parts.outcome.childElementCount) {
+        parts.outcome.append(...DeliveredModel.outcome(run));
+        parts.model.append(...DeliveredModel.section(run));
+      }
       if (run.summary?.time) parts.time.replaceChildren(...timeParts(run.summary.time));
       parts.progress.replaceChildren(progressBar(run));
       const sum = key => (rows[key] ?? []).reduce((total, value) => total + (value ?? 0), 0);
@@ -642,6 +655,12 @@ const Quorum = (() => {
           marks: run.alarms.filter(alarm => chart.alarms?.includes(alarm.kind)),
           chosen: chart.marksChoice && run.summary?.delivered?.best ? run.summary.delivered.round : null,
         });
+      }
+      const {perLayer} = run;
+      if (perLayer.names.length > 1 && perLayer.spread.some(line => line.some(value => value > 0))) {
+        if (!charts.has(LAYERS)) charts.set(LAYERS, new Chart(parts.charts, LAYERS, CHARTS.indexOf(LAYERS)));
+        const [x, ...lines] = within(view, perLayer.round, ...perLayer.spread);
+        charts.get(LAYERS).show(x, lines.map((values, at) => ({label: perLayer.names[at], colour: colour('c' + at % COLOURS), values})));
       }
       const nameOf = line => line.name.replace(/^(train|validation)_/, '');
       for (const name of new Set((run.own ?? []).map(nameOf))) {
@@ -815,7 +834,7 @@ const Quorum = (() => {
   }
 
   return {
-    show, main, el, colour, format, duration, configurationOf, look, follow, repeatedly, within, Chart, SortedTable, tiles, axisChoice, smoothingChoice,
+    show, main, el, svg, colour, format, duration, configurationOf, look, follow, repeatedly, within, Chart, SortedTable, tiles, axisChoice, smoothingChoice,
     showDifferences, COMPARISONS, COLOURS, AXES,
   };
 })();

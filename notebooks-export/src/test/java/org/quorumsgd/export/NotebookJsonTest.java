@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** That notebooks run is shown with Jupyter, in the job's tests. */
@@ -26,7 +27,9 @@ class NotebookJsonTest {
 
     @Test
     void bothNotebooksHoldTheCellsOfTheTemplate() throws IOException {
-        List<Cell> cells = Cell.template();
+        List<Cell> cells = Stream.of("notebook", "training")
+                .flatMap(part -> Cell.template(part).stream())
+                .toList();
         JsonNode jupyter = new JsonMapper().readTree(NotebookJson.jupyter(cells));
         JsonNode zeppelin = new JsonMapper().readTree(NotebookJson.zeppelin(cells));
 
@@ -54,14 +57,17 @@ class NotebookJsonTest {
     void namesOfRunsAreABlockInWhichNothingHasAMeaning() {
         Cell cell = new Cell(Cell.Kind.MARKDOWN, "# Runs\n\n{{runs}}\n\nend");
 
-        assertThat(cell.filled(List.of("a", HOSTILE), List.of(), ".").text().lines())
+        assertThat(cell.filled(List.of("a", HOSTILE), List.of(), false, ".")
+                        .text()
+                        .lines())
                 .hasSize(6)
                 .startsWith("# Runs", "", "    a")
                 .endsWith("", "end")
                 .element(3)
                 .asString()
                 .startsWith("    \"]}, <img");
-        assertThat(cell.filled(Collections.nCopies(100, "a"), List.of(), ".").text())
+        assertThat(cell.filled(Collections.nCopies(100, "a"), List.of(), false, ".")
+                        .text())
                 .contains("\n    and 80 more\n");
     }
 
@@ -69,7 +75,7 @@ class NotebookJsonTest {
     void folderIsALiteralOfPython() {
         Cell cell = new Cell(Cell.Kind.CODE, "folder = Path({{folder}})");
 
-        assertThat(cell.filled(List.of(), List.of(), "a\"b\\c\né").text())
+        assertThat(cell.filled(List.of(), List.of(), false, "a\"b\\c\né").text())
                 .isEqualTo("folder = Path(\"a\\\"b\\\\c\\né\")");
     }
 }

@@ -154,9 +154,9 @@ class ComparisonReportTest {
 
         JsonNode data = data(html(batch));
 
-        assertThat(data.at("/groups").findValuesAsText("name")).containsExactly("easgd", "qsgd", "none");
-        assertThat(data.at("/groups/0/states").toString()).isEqualTo("{\"done\":3,\"diverged\":1}");
-        assertThat(data.at("/groups/0/results/test_error/n").asInt()).isEqualTo(3);
+        assertThat(data.at("/groups").findValuesAsText("name")).containsExactly("qsgd", "easgd", "none");
+        assertThat(data.at("/groups/1/states").toString()).isEqualTo("{\"done\":3,\"diverged\":1}");
+        assertThat(data.at("/groups/1/results/test_error/n").asInt()).isEqualTo(3);
         assertThat(data.at("/groups/2/results").isEmpty()).isTrue();
         assertThat(data.at("/groups/2/curves/train_loss/mean")).hasSize(40);
     }

@@ -56,14 +56,23 @@ public record BatchCheck(BatchRequest request, Planner planner, PrintStream cons
                     count(planned.experiment().plannedRounds()),
                     kept.map(result -> result.statusText() + ", kept").orElse(fate));
         }
+        Set<Batch.Run> toSimulate = plan.toSimulate().keySet();
+        plan.simulations()
+                .forEach((run, planned) -> table.add(
+                        run.label(),
+                        count(planned.model().rules().loss().dimension()),
+                        count(planned.model().rules().steps()),
+                        planned.before().isEmpty()
+                                ? TextTable.NONE
+                                : toSimulate.contains(run) ? "starts again" : "kept"));
         checkData(plan, toDo);
 
         toDo.forEach(this::printStart);
-        new BatchWarnings(console, plan.batch().runs().size()).announce(toDo.values());
+        new BatchWarnings(console, plan.batch().runs().size()).announce(plan.announcements(toDo));
         plan.batch().notes().forEach(console::println);
-        int runs = plan.runs().size();
-        console.println(
-                runs + (runs == 1 ? " run" : " runs") + (toDo.size() < runs ? ", " + toDo.size() + " to train" : ""));
+        int runs = plan.runs().size() + plan.simulations().size();
+        int open = toDo.size() + toSimulate.size();
+        console.println(runs + (runs == 1 ? " run" : " runs") + (open < runs ? ", " + open + " to train" : ""));
         table.lines().forEach(console::println);
         plan.batch().contests().forEach(contest -> console.println(ContestExecution.sentence(contest)));
     }

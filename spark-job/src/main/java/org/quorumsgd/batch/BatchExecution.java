@@ -19,6 +19,7 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.simulation.PlannedSimulation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,8 +58,18 @@ public final class BatchExecution {
                 .computeIfAbsent(plan.isOneTask(), alike -> new LinkedHashMap<>())
                 .put(run, plan));
         for (Map<Batch.Run, PlannedRun> alike : oneTaskEach.values()) {
-            run(alike, parallel.orElseGet(() -> atATime(alike.values())), observer);
+            run(alike, this::train, parallel.orElseGet(() -> atATime(alike.values())), observer);
         }
+    }
+
+    /** Does the same for simulations. A small one is a single task, so as many run at once as there are cores. */
+    void simulate(Map<Batch.Run, PlannedSimulation> plans, Observer observer) throws IOException, InterruptedException {
+        run(plans, this::simulate, parallel.orElseGet(launcher.context()::defaultParallelism), observer);
+    }
+
+    @FunctionalInterface
+    private interface Launch<P> {
+        BatchResult of(Batch.Run run, P plan) throws IOException;
     }
 
     private int atATime(Collection<PlannedRun> runs) {
@@ -68,14 +79,14 @@ public final class BatchExecution {
                 .orElse(1);
     }
 
-    private void run(Map<Batch.Run, PlannedRun> plans, int atATime, Observer observer)
+    private <P> void run(Map<Batch.Run, P> plans, Launch<P> launch, int atATime, Observer observer)
             throws IOException, InterruptedException {
         AtomicInteger lane = new AtomicInteger();
         ExecutorService threads = Executors.newFixedThreadPool(
                 atATime, task -> new Thread(() -> inPool("lane-" + lane.incrementAndGet(), task)));
         try {
             CompletionService<BatchResult> results = new ExecutorCompletionService<>(threads);
-            plans.forEach((run, plan) -> results.submit(() -> result(run, plan)));
+            plans.forEach((run, plan) -> results.submit(() -> result(run, plan, launch)));
             for (int ended = 0; ended < plans.size(); ended++) {
                 BatchResult result = results.take().get();
                 if (result.status() != null) {
@@ -96,38 +107,43 @@ public final class BatchExecution {
         runs.run();
     }
 
-    private BatchResult result(Batch.Run run, PlannedRun plan) {
+    private <P> BatchResult result(Batch.Run run, P plan, Launch<P> launch) {
         if (launcher.interruption().requested() || launcher.context().sc().isStopped()) {
             return BatchResult.pending(run);
         }
         follower.running(run);
-        BatchResult result = train(run, plan);
+        BatchResult result;
+        try {
+            result = launch.of(run, plan);
+        } catch (InvalidInputException e) {
+            result = BatchResult.failed(run, String.join("; ", e.problems()));
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            LOG.error("Run {} failed", run.label(), e);
+            result = BatchResult.failed(run, e.toString().lines().findFirst().orElse(""));
+        }
         follower.returned(result);
         return result;
     }
 
-    private BatchResult train(Batch.Run run, PlannedRun plan) {
-        try {
-            ExitCode end = retraining.isPresent()
-                    ? retraining.get().launch(launcher, plan)
-                    : launcher.launch(plan, Instant.now());
-            if (end == ExitCode.INTERRUPTED && !plan.hasBegun()) {
-                return BatchResult.pending(run);
-            }
-            BatchResult result = BatchResult.read(run, plan.existingDirectory());
-            if (result.is(RunStatus.DONE) && end != ExitCode.DONE) {
-                return end == ExitCode.INTERRUPTED
-                        ? new BatchResult(run, RunStatus.INTERRUPTED, result.summary(), null)
-                        : BatchResult.failed(run, "its final training has diverged");
-            }
-            return retraining.isPresent() && retraining.get().hasDiverged(result)
-                    ? new BatchResult(run, RunStatus.FAILED, result.summary(), result.failure())
-                    : result;
-        } catch (InvalidInputException e) {
-            return BatchResult.failed(run, String.join("; ", e.problems()));
-        } catch (Exception e) { // Spark's exceptions are checked but not declared
-            LOG.error("Run {} failed", run.label(), e);
-            return BatchResult.failed(run, e.toString().lines().findFirst().orElse(""));
+    private BatchResult simulate(Batch.Run run, PlannedSimulation plan) throws IOException {
+        plan.launch(launcher, Instant.now(), line -> {});
+        return BatchResult.read(run, plan.existingDirectory());
+    }
+
+    private BatchResult train(Batch.Run run, PlannedRun plan) throws IOException {
+        ExitCode end =
+                retraining.isPresent() ? retraining.get().launch(launcher, plan) : launcher.launch(plan, Instant.now());
+        if (end == ExitCode.INTERRUPTED && !plan.hasBegun()) {
+            return BatchResult.pending(run);
         }
+        BatchResult result = BatchResult.read(run, plan.existingDirectory());
+        if (result.is(RunStatus.DONE) && end != ExitCode.DONE) {
+            return end == ExitCode.INTERRUPTED
+                    ? new BatchResult(run, RunStatus.INTERRUPTED, result.summary(), null)
+                    : BatchResult.failed(run, "its final training has diverged");
+        }
+        return retraining.isPresent() && retraining.get().hasDiverged(result)
+                ? new BatchResult(run, RunStatus.FAILED, result.summary(), result.failure())
+                : result;
     }
 }

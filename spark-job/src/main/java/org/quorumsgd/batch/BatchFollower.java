@@ -103,7 +103,9 @@ final class BatchFollower {
     }
 
     void running(Batch.Run run) {
-        begunHere.add(run.label());
+        if (!run.configuration().simulates()) { // which has no page in the tab
+            begunHere.add(run.label());
+        }
         set(run, ComparedRun.RUNNING, null);
     }
 

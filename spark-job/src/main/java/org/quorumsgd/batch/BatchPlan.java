@@ -11,6 +11,7 @@ import java.util.Set;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.ProblemsByRun;
 import org.quorumsgd.experiment.Experiment;
@@ -19,13 +20,19 @@ import org.quorumsgd.plan.Planner;
 import org.quorumsgd.plan.Request;
 import org.quorumsgd.report.GateVerdict;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.simulation.PlannedSimulation;
 
 /**
  * The plans of a batch's runs. Making it finds everything that can be wrong with any of them, and writes nothing.
  *
+ * @param runs those that train
  * @param untrainable the retrained runs that cannot begin tonight
  */
-public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<BatchResult> untrainable) {
+public record BatchPlan(
+        Batch batch,
+        Map<Batch.Run, PlannedRun> runs,
+        Map<Batch.Run, PlannedSimulation> simulations,
+        List<BatchResult> untrainable) {
 
     @FunctionalInterface
     private interface Planning {
@@ -53,12 +60,20 @@ public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<Batch
                 : FormerBehaviour.NONE;
 
         for (Batch.Run run : batch.runs()) { // before any of them reads its data
-            if (isPossible) {
+            if (isPossible && !former.appliedTo(run.configuration()).simulates()) {
                 planner.onDevice(request(request, setAside, run, former.appliedTo(run.configuration())));
             }
         }
         List<BatchResult> untrainable = new ArrayList<>();
+        Map<Batch.Run, PlannedSimulation> simulations = new LinkedHashMap<>();
         Planning planning = run -> {
+            Request asked = request(request, setAside, run, former.appliedTo(run.configuration()));
+            if (asked.configuration().simulates()) {
+                if (isPossible) {
+                    simulations.put(run, PlannedSimulation.of(asked, planner.hadoop(), new Problems()));
+                }
+                return Optional.empty();
+            }
             try {
                 Configuration given = started(nights, run.label(), former.appliedTo(run.configuration()), console);
                 if (isPossible) {
@@ -73,7 +88,7 @@ public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<Batch
             }
             return Optional.empty();
         };
-        return new BatchPlan(batch, each(batch, planning, problems), untrainable);
+        return new BatchPlan(batch, each(batch, planning, problems), simulations, untrainable);
     }
 
     private static Map<Batch.Run, PlannedRun> each(Batch batch, Planning planning, Problems problems)
@@ -129,6 +144,21 @@ public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<Batch
                 .filter(result -> result.is(RunStatus.DONE)
                         || result.is(RunStatus.DIVERGED)
                         || (competes(batch, run) && result.is(RunStatus.STOPPED)));
+    }
+
+    /** Returns the simulations that no earlier attempt has brought to an end. */
+    Map<Batch.Run, PlannedSimulation> toSimulate() {
+        Map<Batch.Run, PlannedSimulation> open = new LinkedHashMap<>(simulations);
+        open.values().removeIf(plan -> plan.is(RunStatus.DONE) || plan.is(RunStatus.DIVERGED));
+        return open;
+    }
+
+    /** Returns what these runs and the open simulations say before they begin, by their labels. */
+    Map<String, List<Notice>> announcements(Map<Batch.Run, PlannedRun> toTrain) {
+        Map<String, List<Notice>> notices = new LinkedHashMap<>();
+        toTrain.forEach((run, plan) -> notices.put(run.label(), plan.announcements()));
+        toSimulate().forEach((run, plan) -> notices.put(run.label(), plan.announcements()));
+        return notices;
     }
 
     static boolean competes(Batch batch, Batch.Run run) {

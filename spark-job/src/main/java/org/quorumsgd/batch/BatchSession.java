@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.InvalidInputException;
@@ -30,6 +31,7 @@ import org.quorumsgd.session.BatchWarnings;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.simulation.PlannedSimulation;
 
 /** One execution of a batch, such as a night: it takes the lock, does what its {@link BatchPlan} lacks, and publishes the results. */
 public final class BatchSession {
@@ -101,7 +103,14 @@ public final class BatchSession {
             Optional<BatchResult> before = result(entry.getKey(), entry.getValue());
             before.ifPresentOrElse(report::alreadyDone, () -> toDo.put(entry.getKey(), entry.getValue()));
         }
-        if (toDo.isEmpty() && plan.untrainable().isEmpty()) {
+        Set<Batch.Run> toSimulate = plan.toSimulate().keySet();
+        for (Map.Entry<Batch.Run, PlannedSimulation> entry : plan.simulations().entrySet()) {
+            if (!toSimulate.contains(entry.getKey())) {
+                report.alreadyDone(
+                        BatchResult.read(entry.getKey(), entry.getValue().existingDirectory()));
+            }
+        }
+        if (toDo.isEmpty() && toSimulate.isEmpty() && plan.untrainable().isEmpty()) {
             console.println("Batch " + request.id() + " is done; nothing to resume");
             BatchDirectory directory = BatchDirectory.open(hadoop, request.output(), request.id());
             if (directory.files().has(Report.FILE)) {
@@ -115,7 +124,7 @@ public final class BatchSession {
         application.checkOutput(toDo.values());
         batch.notes().forEach(console::println);
         BatchWarnings warnings = new BatchWarnings(console, batch.runs().size());
-        warnings.announce(toDo.values());
+        warnings.announce(plan.announcements(toDo));
         ExitCode exitCode =
                 application.<InterruptedException>train(warnings.console(), launcher -> train(launcher, plan, toDo));
         warnings.printRepeats();
@@ -145,7 +154,7 @@ public final class BatchSession {
         }
         BatchCommands commands = request.commands().apply(context.master());
         directory.files().write(BatchCommands.FILE, out -> out.write(commands.toJson()));
-        report.begin(toDo.size() + plan.untrainable().size());
+        report.begin(toDo.size() + plan.toSimulate().size() + plan.untrainable().size());
         BatchFollower follower =
                 new BatchFollower(context.sc(), request, directory.files(), commands, report.results());
         follower.start();
@@ -161,6 +170,7 @@ public final class BatchSession {
             BatchExecution execution = new BatchExecution(launcher, request.parallel(), retraining, follower);
             Map<Batch.Run, PlannedRun> alone = new LinkedHashMap<>(toDo);
             batch.contests().forEach(contest -> contest.runs().forEach(alone::remove));
+            execution.simulate(plan.toSimulate(), observer);
             execution.run(alone, observer);
             for (Batch.Contest contest : batch.contests()) {
                 new ContestExecution(contest, execution, launcher, console, plan.runs(), toDo).run(observer);

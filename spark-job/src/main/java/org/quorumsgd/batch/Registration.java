@@ -71,6 +71,9 @@ public final class Registration {
             return List.of(
                     "MLFLOW_REGISTERED_MODEL has no effect, because the batch has several runs and none has start.from = last-night");
         }
+        if (runs.isEmpty()) {
+            return List.of();
+        }
         PlannedRun only = runs.iterator().next();
         return mlflow.isPresent() && only.hasBegun() && only.begun().isComplete()
                 ? mlflow.get().tryRegister(only.existingDirectory().files(), Optional.empty()).stream()

@@ -12,6 +12,7 @@ import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.driver.ExitCode;
@@ -26,6 +27,7 @@ import org.quorumsgd.resources.SparkSettings;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.simulation.SimulatedModel;
 import org.quorumsgd.workload.ByteSizes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,13 +63,30 @@ final class CheckCommand implements Callable<Integer> {
                 if (options.out().isPresent()) {
                     requireUsable(options.out().get(), planner);
                 }
-                describe(planner.preview(run));
+                if (run.simulates()) {
+                    describeSimulation(run);
+                } else {
+                    describe(planner.preview(run));
+                }
             } else {
                 checkBatch(planner);
             }
         }
         console.println("The configuration is valid.");
         return ExitCode.DONE.code;
+    }
+
+    private void describeSimulation(Configuration configuration) {
+        Problems problems = new Problems();
+        SimulatedModel.check(configuration, problems);
+        problems.throwIfAny();
+        if (!brief) {
+            console.println(Secrets.masked(configuration.render()));
+        }
+        configuration.warnings().forEach(warning -> console.println(Notice.warning(warning)));
+        SimulatedModel model = SimulatedModel.of(configuration);
+        console.println(model.sentence());
+        row("updates", String.format(Locale.ROOT, "%,d", model.updates()));
     }
 
     private void describe(PlannedRun run) {

@@ -49,10 +49,10 @@ record RunToScore(SavedRun saved, Optional<String> note) {
     static RunToScore forTestRows(String path, Configuration hadoop, List<String> overrides) throws IOException {
         HadoopDirectory given = HadoopDirectory.of(hadoop, path);
         if (given.has(RunFiles.MANIFEST)) {
-            if (ProblemName.QUADRATIC
-                    .label()
-                    .equals(manifest(given).configuration().get(Keys.PROBLEM.name()))) {
-                throw invalid(path, "a run with a model; a quadratic problem has none");
+            Object problem = manifest(given).configuration().get(Keys.PROBLEM.name());
+            if (ProblemName.QUADRATIC.label().equals(problem)
+                    || ProblemName.SIMULATION.label().equals(problem)) {
+                throw invalid(path, "a run with a model; a " + problem + " problem has none");
             }
         } else if (BatchRun.isIn(given)) {
             throw invalid(path, insteadOfBatch(given));

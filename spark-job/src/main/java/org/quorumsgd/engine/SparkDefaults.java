@@ -101,6 +101,16 @@ public final class SparkDefaults {
         return add(forTables(conf), PLUGINS, DevicePlugin.class);
     }
 
+    /** Adds the JDK's vector module to executors with options of the user's own, if the driver has it. Simulations cannot do without. */
+    public static void shareVectors(SparkConf conf) {
+        String key = "spark.executor.defaultJavaOptions";
+        if (ModuleLayer.boot().findModule(Sums.MODULE).isPresent()
+                && conf.contains(key)
+                && !conf.get(key).contains(Sums.MODULE)) {
+            conf.set(key, (conf.get(key) + " " + Sums.JVM_OPTION).strip());
+        }
+    }
+
     /** What tables need, in every context that reads some. */
     public static SparkConf forTables(SparkConf conf) {
         TABLES.forEach(conf::setIfMissing);

@@ -52,10 +52,11 @@ final class ClockRules {
             case QSGD ->
                 new AsynchronousQsgd(
                         configuration.value(Keys.AGENTS),
-                        Rules.gain(configuration, length),
+                        Schedules.gain(configuration, length),
                         slowestLearningRate(configuration, length));
             case EASGD ->
-                new AsynchronousEasgd(Rules.gain(configuration, length), slowestLearningRate(configuration, length));
+                new AsynchronousEasgd(
+                        Schedules.gain(configuration, length), slowestLearningRate(configuration, length));
             case DOWNPOUR -> new Downpour();
             case MDOWNPOUR -> new MomentumDownpour(configuration.value(Keys.SERVER_MOMENTUM));
             case AGN -> new NormalizedDownpour();
@@ -81,7 +82,7 @@ final class ClockRules {
     }
 
     private static Schedule slowestLearningRate(Configuration configuration, RunLength length) {
-        Schedule common = Rules.learningRate(configuration, length);
+        Schedule common = Schedules.learningRate(configuration, length);
         List<Double> multipliers = configuration.value(Keys.LEARNING_RATE_MULTIPLIERS);
         double slowest = multipliers.isEmpty() ? 1 : Collections.min(multipliers);
         return step -> common.at(step) * slowest;

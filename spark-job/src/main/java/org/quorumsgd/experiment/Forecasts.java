@@ -3,13 +3,18 @@ package org.quorumsgd.experiment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.algorithm.PublishedRule;
+import org.quorumsgd.algorithm.Stability;
 import org.quorumsgd.algorithm.SynchronousRule;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CouplingStrength;
+import org.quorumsgd.config.GainScheduleName;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
+import org.quorumsgd.config.ScheduleName;
 import org.quorumsgd.coupling.Judgement;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.quorum.OuterMomentum;
@@ -17,7 +22,6 @@ import org.quorumsgd.run.Forecast;
 import org.quorumsgd.theory.GradientNoise;
 import org.quorumsgd.theory.HessianBounds;
 import org.quorumsgd.theory.OuterTheory;
-import org.quorumsgd.theory.StabilityEdge;
 import org.quorumsgd.theory.SynchronizationBound;
 import org.quorumsgd.theory.SynchronizationRate;
 
@@ -28,11 +32,8 @@ public final class Forecasts {
     public static Forecast of(Experiment experiment, CurvatureEstimate estimate) {
         Configuration configuration = experiment.configuration();
         int agents = configuration.value(Keys.AGENTS);
-        double fastest = configuration.value(Keys.LEARNING_RATE_INITIAL)
-                * configuration.value(Keys.LEARNING_RATE_MULTIPLIERS).stream()
-                        .mapToDouble(Double::doubleValue)
-                        .max()
-                        .orElse(1);
+        Stability stability = new Stability(configuration, estimate.hessian().largest());
+        double fastest = stability.learningRate();
         double gain = experiment.quorumRules().gains().at(0, agents, Judgement.NONE)[0];
         HessianBounds hessian = new HessianBounds(
                 estimate.hessian().smallest(), estimate.hessian().largest());
@@ -40,7 +41,6 @@ public final class Forecasts {
                 GradientNoise.of(agents, fastest, 1, estimate.noise().agent()), hessian, gain);
         double h = fastest * hessian.largest();
         SynchronousRule algorithm = SynchronousRule.of(configuration);
-        StabilityEdge edge = edge(configuration, h);
         return new Forecast(
                 estimate.hessian().smallest(),
                 estimate.hessian().smallestResidual(),
@@ -50,31 +50,33 @@ public final class Forecasts {
                 estimate.noise().agent(),
                 SynchronizationRate.gainThreshold(hessian),
                 gain,
-                agents > 1
-                                && !algorithm.beginsAtQuorum()
-                                && !algorithm.isCustom()
-                                && !configuration.steersGain()
-                                && spread.holds()
-                        ? (Double) spread.spread()
-                        : null,
+                hasSpreadBound(configuration, gain) && spread.holds() ? (Double) spread.spread() : null,
                 fastest,
-                learningRateLimit(configuration, hessian.largest()),
+                stability.learningRateLimit(),
                 CouplingStrength.largest(configuration),
-                edge == null || !edge.holds() ? null : algorithm.couplingLimit(edge),
+                stability.couplingLimit(),
                 algorithm.hasOuterStep() ? configuration.value(Keys.OUTER_LEARNING_RATE) : null,
                 algorithm.hasOuterStep() ? outerLimit(experiment, h) : null);
     }
 
-    /** eta at which h' of the optimiser reaches 2; infinite where the loss is nowhere convex. */
-    private static double learningRateLimit(Configuration configuration, double largest) {
-        double momentum = configuration.value(Keys.OPTIMISER_MOMENTUM);
-        double limit = switch (configuration.value(Keys.OPTIMISER_NAME)) {
-            case SGD -> 2;
-            case HEAVY_BALL -> 2 * (1 + momentum);
-            case NESTEROV -> 2 * (1 + momentum) / (1 + 2 * momentum);
-            case ADAM, ADAMW, PYTHON -> Double.NaN;
-        };
-        return largest > 0 ? limit / largest : Double.POSITIVE_INFINITY;
+    /** The bound (22) is for agents that are alike, and that are pulled at every step with at least their first gain. */
+    private static boolean hasSpreadBound(Configuration configuration, double gain) {
+        SynchronousRule algorithm = SynchronousRule.of(configuration);
+        int agents = configuration.value(Keys.AGENTS);
+        double beta = CouplingStrength.slowestLearningRate(configuration) * gain * agents;
+        return agents > 1
+                && !algorithm.beginsAtQuorum()
+                && !algorithm.isCustom()
+                && !configuration.steersGain()
+                && Stream.of(Keys.LEARNING_RATE_MULTIPLIERS, Keys.BATCH_SIZES, Keys.DATA_AUGMENTATION_MULTIPLIERS)
+                        .allMatch(key -> Set.copyOf(configuration.value(key)).size() <= 1)
+                && !configuration.value(Keys.MODEL_VARIED)
+                && configuration.value(Keys.LEARNING_RATE_SCHEDULE) != ScheduleName.PLATEAU
+                && configuration.value(Keys.COUPLING_PERIOD) == 1
+                && configuration.value(Keys.COUPLING_EVERY_ROUNDS) == 1
+                && configuration.value(Keys.COUPLING_BETA_LIMIT).orElse(beta) >= beta
+                && (configuration.value(Keys.COUPLING_SCHEDULE) == GainScheduleName.CONSTANT
+                        || configuration.value(Keys.COUPLING_FINAL_GAIN).orElse(gain) >= gain);
     }
 
     /**
@@ -96,18 +98,6 @@ public final class Forecasts {
         }
         double edge = new OuterTheory(outer.momentum(), outer.ofMove(), outer.ofVelocity()).edge();
         return h < 2 && share > 0 ? (Double) (outer.learningRate() * edge / share) : null;
-    }
-
-    private static @Nullable StabilityEdge edge(Configuration configuration, double h) {
-        double step = Math.max(0, h);
-        OptimiserName name = configuration.value(Keys.OPTIMISER_NAME);
-        double momentum = configuration.value(Keys.OPTIMISER_MOMENTUM);
-        return switch (name) {
-            case SGD -> StabilityEdge.sgd(step);
-            case HEAVY_BALL -> StabilityEdge.heavyBall(step, momentum);
-            case NESTEROV -> StabilityEdge.nesterov(step, momentum);
-            case ADAM, ADAMW, PYTHON -> null;
-        };
     }
 
     /** For a reader, before the first round. */

@@ -1,7 +1,6 @@
 package org.quorumsgd.experiment;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
@@ -14,9 +13,7 @@ import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.GroupVariant;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.KeptModel;
-import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.ScheduleName;
@@ -38,17 +35,11 @@ import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.NoAveraging;
 import org.quorumsgd.quorum.PolyakAveraging;
 import org.quorumsgd.schedule.ConstantSchedule;
-import org.quorumsgd.schedule.CosineSchedule;
 import org.quorumsgd.schedule.Delay;
-import org.quorumsgd.schedule.ExponentialSchedule;
-import org.quorumsgd.schedule.InverseTimeSchedule;
-import org.quorumsgd.schedule.LinearSchedule;
 import org.quorumsgd.schedule.Pacing;
 import org.quorumsgd.schedule.Plateau;
 import org.quorumsgd.schedule.ReduceOnPlateau;
 import org.quorumsgd.schedule.Schedule;
-import org.quorumsgd.schedule.StepSchedule;
-import org.quorumsgd.schedule.WarmUp;
 import org.quorumsgd.selection.SelectionRules;
 import org.quorumsgd.workload.RunLength;
 
@@ -59,7 +50,7 @@ final class Rules {
     static AgentRules agentRules(Configuration configuration, RunLength length) {
         return new AgentRules(
                 optimiser(configuration),
-                learningRate(configuration, length),
+                Schedules.learningRate(configuration, length),
                 configuration
                         .value(Keys.GRADIENT_CLIP_NORM)
                         .map(GradientClip::new)
@@ -85,7 +76,9 @@ final class Rules {
             Configuration configuration, RunLength length, Schedule rate, @Nullable ReduceOnPlateau scheduler) {
         SynchronousRule rule = SynchronousRule.of(configuration);
         return new QuorumRules(
-                rule.gains(rule.hasGain() ? gain(configuration, length) : new ConstantSchedule(0), length::steps),
+                rule.gains(
+                        rule.hasGain() ? Schedules.gain(configuration, length) : new ConstantSchedule(0),
+                        length::steps),
                 rule.hasGain() ? configuration.value(Keys.COUPLING_VELOCITY_GAIN) : 0,
                 configuration.value(Keys.COUPLING_BETA_LIMIT).orElse(Double.POSITIVE_INFINITY),
                 rule,
@@ -114,23 +107,6 @@ final class Rules {
             case FIXED, STEERED, STEERED_FIXED -> null;
             case QUADRATIC -> Pacing.quadratic(rate, length.planned(configuration), length.localSteps());
             case SPREAD -> Pacing.bySpread(rate, length.planned(configuration), length.localSteps());
-        };
-    }
-
-    static Schedule gain(Configuration configuration, RunLength length) {
-        double initial = configuration.value(Keys.COUPLING_GAIN);
-        return switch (configuration.value(Keys.COUPLING_SCHEDULE)) {
-            case CONSTANT -> new ConstantSchedule(initial);
-            case LINEAR ->
-                new LinearSchedule(
-                        initial,
-                        required(configuration, Keys.COUPLING_FINAL_GAIN),
-                        length.steps(required(configuration, Keys.COUPLING_OVER_EPOCHS)));
-            case EXPONENTIAL ->
-                new ExponentialSchedule(
-                        initial,
-                        required(configuration, Keys.COUPLING_FINAL_GAIN),
-                        length.steps(required(configuration, Keys.COUPLING_OVER_EPOCHS)));
         };
     }
 
@@ -202,36 +178,5 @@ final class Rules {
                         configuration.value(Keys.OPTIMISER_BETA2),
                         configuration.value(Keys.OPTIMISER_EPSILON));
         };
-    }
-
-    static Schedule learningRate(Configuration configuration, RunLength length) {
-        double initial = configuration.value(Keys.LEARNING_RATE_INITIAL);
-        double floor = configuration.value(Keys.LEARNING_RATE_FLOOR);
-        Schedule schedule = switch (configuration.value(Keys.LEARNING_RATE_SCHEDULE)) {
-            // What plateau divides is each agent's own, so no function of the step alone.
-            case CONSTANT, PLATEAU -> new ConstantSchedule(initial);
-            case STEP ->
-                new StepSchedule(
-                        initial,
-                        required(configuration, Keys.LEARNING_RATE_FACTOR),
-                        length.steps(required(configuration, Keys.LEARNING_RATE_EVERY_EPOCHS)),
-                        floor);
-            case COSINE ->
-                new CosineSchedule(
-                        initial, floor, length.steps(required(configuration, Keys.LEARNING_RATE_OVER_EPOCHS)));
-            case INVERSE_TIME ->
-                new InverseTimeSchedule(
-                        initial,
-                        required(configuration, Keys.LEARNING_RATE_DECAY) * length.epochs(1),
-                        configuration.value(Keys.LEARNING_RATE_POWER));
-        };
-        double warmUp = configuration.value(Keys.LEARNING_RATE_WARM_UP_EPOCHS);
-        return warmUp > 0 ? new WarmUp(schedule, length.steps(warmUp)) : schedule;
-    }
-
-    private static <T> T required(Configuration configuration, Key<Optional<T>> key) {
-        return configuration
-                .value(key)
-                .orElseThrow(() -> InvalidInputException.of("Invalid " + key.name() + ": none (expected a value)"));
     }
 }

@@ -77,7 +77,7 @@ public final class RecordedRun {
     }
 
     /** Adds a problem for each key whose value would give another result than the run had. */
-    static void check(Manifest manifest, Configuration given, String same, Problems problems) {
+    public static void check(Manifest manifest, Configuration given, String same, Problems problems) {
         Configuration before = configuration(manifest);
         Configuration configuration = given.withBehaviour(before.behaviour()).withChoicesOf(before);
         Set<Key<?>> keys = new LinkedHashSet<>(before.keys());

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Secrets;
-import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.report.SharedWarning;
 
 /** Prints each warning and note of a batch once. A warning names its runs, unless all runs of the batch share it. Thread-safe. */
 public final class BatchWarnings {
@@ -23,10 +23,13 @@ public final class BatchWarnings {
     private final int runs;
     private final Set<String> notes = new HashSet<>();
 
-    /** The runs of each warning that was printed before training. */
-    private final Map<String, Set<String>> announced = new HashMap<>();
+    /** The warnings of each run that were printed before training. */
+    private final Map<String, List<String>> announced = new HashMap<>();
 
-    /** The runs of each warning that has come up in training, starting with the one that its line names. */
+    /** The warnings of each run that have come up in training. */
+    private final Map<String, List<String>> ofRuns = new HashMap<>();
+
+    /** The runs of each kind of those, starting with the one that its line names. */
     private final Map<String, Set<String>> raised = new LinkedHashMap<>();
 
     /** @param runs the number of runs in the batch */
@@ -35,22 +38,25 @@ public final class BatchWarnings {
         this.runs = runs;
     }
 
-    /** Prints what is known before these runs begin. */
-    public void announce(Collection<PlannedRun> plans) {
-        Map<Notice, Set<String>> byNotice = new LinkedHashMap<>();
-        plans.forEach(plan -> plan.announcements()
-                .forEach(notice -> byNotice.computeIfAbsent(notice, any -> new LinkedHashSet<>())
-                        .add(plan.id())));
-        byNotice.forEach(this::announce);
-    }
-
-    synchronized void announce(Notice notice, Set<String> labels) {
-        if (notice.isWarning()) {
-            announced.put(plain(notice.text()), labels);
-            out.println(Notice.warning(plain((labels.size() == runs ? "" : names(labels) + ": ") + notice.text())));
-        } else {
-            note(notice.text());
+    /** Prints what is known before the runs of these labels begin. */
+    public synchronized void announce(Map<String, List<Notice>> byRun) {
+        Map<String, List<String>> warnings = new LinkedHashMap<>();
+        byRun.forEach((label, notices) -> {
+            List<String> texts = notices.stream()
+                    .filter(Notice::isWarning)
+                    .map(notice -> plain(notice.text()))
+                    .toList();
+            warnings.put(label, texts);
+            announced.put(label, texts);
+        });
+        for (SharedWarning warning : SharedWarning.of(warnings)) {
+            String whose = warning.runs().size() == runs ? "" : plain(names(warning.runs())) + ": ";
+            out.println(Notice.warning(whose + warning.text()));
         }
+        byRun.values().stream()
+                .flatMap(List::stream)
+                .filter(notice -> !notice.isWarning())
+                .forEach(notice -> note(notice.text()));
     }
 
     /** Returns the console for the batch's runs. */
@@ -66,13 +72,16 @@ public final class BatchWarnings {
 
     private synchronized void warn(String label, String warning) {
         String text = plain(warning);
-        if (announced.getOrDefault(text, Set.of()).contains(label)) {
+        List<String> own = ofRuns.computeIfAbsent(label, any -> new ArrayList<>());
+        if (announced.getOrDefault(label, List.of()).contains(text) || own.contains(text)) {
             return;
         }
-        if (!raised.containsKey(text)) {
+        String kind = SharedWarning.kind(text, own);
+        own.add(text);
+        if (!raised.containsKey(kind)) {
             out.println(Notice.warning(plain(label) + ": " + text));
         }
-        raised.computeIfAbsent(text, any -> new LinkedHashSet<>()).add(label);
+        raised.computeIfAbsent(kind, any -> new LinkedHashSet<>()).add(label);
     }
 
     /** Prints which further runs have raised a warning that was printed for the first of them. Call it after the last run. */

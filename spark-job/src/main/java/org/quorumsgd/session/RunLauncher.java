@@ -162,7 +162,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
     }
 
     /** Lets others see how a run has ended. */
-    private static void tell(RunDirectory ended) {
+    public static void tell(RunDirectory ended) {
         ReportWriter.tryWrite(ended.files());
         track(ended);
     }

@@ -11,6 +11,7 @@ import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.OutputPlace;
+import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.files.Scratch;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
@@ -108,6 +109,7 @@ public final class SparkApplication implements AutoCloseable {
             if (output.isEmpty()) {
                 conf.setIfMissing("spark.ui.enabled", "false");
             }
+            SparkDefaults.shareVectors(conf);
             long limit = ExecutorTimeout.seconds(conf);
             context = RunLauncher.openContext(id, logs, conf);
             timeout = new ExecutorTimeout(context.sc(), limit);

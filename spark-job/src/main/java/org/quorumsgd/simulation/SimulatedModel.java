@@ -2,17 +2,22 @@ package org.quorumsgd.simulation;
 
 import java.text.ParseException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import org.quorumsgd.algorithm.PublishedRule;
 import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LossName;
+import org.quorumsgd.config.NoiseName;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.experiment.Schedules;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.schedule.Schedule;
@@ -20,6 +25,7 @@ import org.quorumsgd.schedule.StepSchedule;
 import org.quorumsgd.simulate.CommonVariable;
 import org.quorumsgd.simulate.CoupledDoubleWells;
 import org.quorumsgd.simulate.DoubleWell;
+import org.quorumsgd.simulate.Exchanges;
 import org.quorumsgd.simulate.Expression;
 import org.quorumsgd.simulate.Loss;
 import org.quorumsgd.simulate.QuadraticLoss;
@@ -30,6 +36,7 @@ import org.quorumsgd.simulate.SimulationRules;
 import org.quorumsgd.simulate.UniformNoise;
 import org.quorumsgd.simulate.WavyDoubleWell;
 import org.quorumsgd.vector.Sums;
+import org.quorumsgd.workload.RunLength;
 
 /** The simulations that a configuration describes. */
 public record SimulatedModel(
@@ -38,16 +45,13 @@ public record SimulatedModel(
     /** Characters of an expression in a message. */
     private static final int MOST_SHOWN = 200;
 
-    /** What the JVMs of driver and executors are started with. */
-    public static final String JVM_OPTION = Sums.JVM_OPTION;
-
     /** Adds what is wrong besides what the configuration's own checks find. */
     public static void check(Configuration configuration, Problems problems) {
         if (ModuleLayer.boot().findModule(Sums.MODULE).isEmpty()) {
             problems.invalid(
                     "spark.driver.defaultJavaOptions",
                     System.getProperty("spark.driver.defaultJavaOptions", "none"),
-                    JVM_OPTION + " among them, as bin/quorum simulate sets it");
+                    Sums.JVM_OPTION + " among them, as bin/quorum simulate sets it");
         }
         if (configuration.value(Keys.SIMULATION_LOSS) == LossName.EXPRESSION) {
             try {
@@ -85,28 +89,50 @@ public record SimulatedModel(
     }
 
     public static SimulatedModel of(Configuration configuration) {
+        List<Double> gains = configuration.value(Keys.SIMULATION_GAINS);
+        Configuration training = configuration.simulatedAt(gains.get(0));
+        RunLength length = length(configuration, training);
         SimulationRules rules = new SimulationRules(
                 loss(configuration),
                 configuration.value(Keys.AGENTS),
                 configuration.rule().lags() ? CommonVariable.LOW_PASS : CommonVariable.CENTRE,
-                learningRate(configuration),
+                learningRate(configuration, Schedules.learningRate(training, length)),
                 configuration.value(Keys.SIMULATION_MOMENTUM),
                 configuration.value(Keys.SIMULATION_NOISE),
                 configuration.value(Keys.SIMULATION_START),
                 configuration.value(Keys.SIMULATION_STEPS),
-                configuration.value(Keys.SIMULATION_MEASURE_EVERY_STEPS));
+                configuration.value(Keys.SIMULATION_MEASURE_EVERY_STEPS),
+                configuration.value(Keys.SIMULATION_NOISE_DISTRIBUTION) == NoiseName.GAUSSIAN,
+                new Exchanges(
+                        length.period(),
+                        gainSchedules(configuration, length),
+                        training.value(Keys.COUPLING_BETA_LIMIT).orElse(Double.POSITIVE_INFINITY),
+                        ((PublishedRule) training.rule()).dynamics()));
         return new SimulatedModel(
-                configuration,
-                rules,
-                new UniformNoise(new RandomStreams(configuration.value(Keys.SEED))),
-                configuration.value(Keys.SIMULATION_GAINS));
+                configuration, rules, new UniformNoise(new RandomStreams(configuration.value(Keys.SEED))), gains);
     }
 
-    private static Schedule learningRate(Configuration configuration) {
+    /** A simulation has no data, so it gets as many examples as make its steps the configured epochs. */
+    private static RunLength length(Configuration configuration, Configuration training) {
+        double stepsOfEpoch = configuration.value(Keys.SIMULATION_STEPS) / training.value(Keys.EPOCHS);
+        double ofStep = (double) training.value(Keys.AGENTS) * training.value(Keys.BATCH_SIZE);
+        return RunLength.of(training, Math.max(1, Math.round(stepsOfEpoch * ofStep)));
+    }
+
+    private static Map<Double, Schedule> gainSchedules(Configuration configuration, RunLength length) {
+        Map<Double, Schedule> schedules = new HashMap<>();
+        for (double gain : configuration.value(Keys.SIMULATION_GAINS)) {
+            schedules.put(gain, Schedules.gain(configuration.simulatedAt(gain), length));
+        }
+        schedules.values().removeIf(ConstantSchedule.class::isInstance);
+        return schedules;
+    }
+
+    private static Schedule learningRate(Configuration configuration, Schedule ofTraining) {
         double initial = configuration.value(Keys.SIMULATION_LEARNING_RATE);
         double floor = configuration.value(Keys.SIMULATION_LEARNING_RATE_FLOOR);
         Optional<Integer> every = configuration.value(Keys.SIMULATION_HALVE_EVERY_STEPS);
-        return every.isPresent() ? new StepSchedule(initial, HALF, every.get(), floor) : new ConstantSchedule(initial);
+        return every.isPresent() ? new StepSchedule(initial, HALF, every.get(), floor) : ofTraining;
     }
 
     private static Loss loss(Configuration configuration) {

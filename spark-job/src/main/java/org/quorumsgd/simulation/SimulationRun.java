@@ -1,7 +1,7 @@
 package org.quorumsgd.simulation;
 
 import java.io.IOException;
-import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.spark.SparkJobInfo;
 import org.apache.spark.SparkStageInfo;
 import org.apache.spark.api.java.JavaFutureAction;
@@ -22,34 +23,39 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.Versions;
 import org.quorumsgd.engine.SparkSimulations;
-import org.quorumsgd.files.ReportWriter;
+import org.quorumsgd.files.NextSteps;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.report.WarningsFile;
+import org.quorumsgd.run.Column;
+import org.quorumsgd.run.CurvesTable;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.QuorumHash;
+import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.session.Progress;
+import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.simulate.SimulationResult;
 
 /** One run of simulations inside a Spark context, from its job to its last file. */
-public final class SimulationRun {
+final class SimulationRun {
     private static final int POLL_MILLIS = 200;
     private static final double SECONDS_BETWEEN_LINES = 5;
 
     private final JavaSparkContext context;
     private final SimulatedModel model;
     private final RunDirectory directory;
-    private final PrintStream console;
+    private final Consumer<String> console;
     private final long startNanos = System.nanoTime();
     private Manifest manifest;
 
-    public SimulationRun(
+    SimulationRun(
             JavaSparkContext context,
             SimulatedModel model,
             RunDirectory directory,
             String id,
             Instant start,
-            PrintStream console) {
+            Consumer<String> console) {
         this.context = context;
         this.model = model;
         this.directory = directory;
@@ -79,19 +85,30 @@ public final class SimulationRun {
                 configuration.asMap());
     }
 
-    public ExitCode run(Interruption interruption) throws IOException {
+    ExitCode run(Interruption interruption) throws IOException {
         directory.write(manifest);
-        console.println(model.sentence());
-        console.println("Run directory " + directory.path());
+        List<String> warnings = model.configuration().warnings();
+        if (!warnings.isEmpty()) {
+            directory.write(
+                    WarningsFile.NAME,
+                    out -> out.write((String.join("\n", warnings) + "\n").getBytes(StandardCharsets.UTF_8)));
+        }
+        console.accept(model.sentence());
+        console.accept("Run directory " + directory.path());
         try {
             List<SimulationResult> results = simulate(interruption);
             if (results.isEmpty()) {
-                end(RunStatus.INTERRUPTED, null, results);
+                end(RunStatus.INTERRUPTED, null, results, List.of());
                 return ExitCode.INTERRUPTED;
             }
-            new SimulationTables(directory, model, results).write();
+            SimulationTables tables = new SimulationTables(directory, model, results);
+            tables.write();
             Optional<String> divergence = divergence(results);
-            end(divergence.isPresent() ? RunStatus.DIVERGED : RunStatus.DONE, divergence.orElse(null), results);
+            end(
+                    divergence.isPresent() ? RunStatus.DIVERGED : RunStatus.DONE,
+                    divergence.orElse(null),
+                    results,
+                    tables.ends());
             return divergence.isPresent() ? ExitCode.DIVERGED : ExitCode.DONE;
         } catch (IOException | RuntimeException e) {
             directory.write(manifest.ended(RunStatus.FAILED, Instant.now(), e.toString()));
@@ -111,12 +128,9 @@ public final class SimulationRun {
                         .flatMap(List::stream)
                         .toList();
                 double seconds = seconds();
-                console.printf(
-                        Locale.ROOT,
-                        "%,d updates in %.2f s, %,.0f million a second%n",
-                        model.updates(),
-                        seconds,
-                        model.updates() / seconds / 1e6);
+                print(
+                        "%,d updates in %.2f s, %,.0f million a second",
+                        model.updates(), seconds, model.updates() / seconds / 1e6);
                 return results;
             } catch (TimeoutException e) {
                 if (interruption.requested()) {
@@ -142,12 +156,9 @@ public final class SimulationRun {
             for (int stage : begun == null ? new int[0] : begun.stageIds()) {
                 SparkStageInfo info = context.statusTracker().getStageInfo(stage);
                 if (info != null) {
-                    console.printf(
-                            Locale.ROOT,
-                            "%d of %d parts done after %s%n",
-                            info.numCompletedTasks(),
-                            info.numTasks(),
-                            Progress.duration(seconds()));
+                    print(
+                            "%d of %d parts done after %s",
+                            info.numCompletedTasks(), info.numTasks(), Progress.duration(seconds()));
                 }
             }
         }
@@ -170,17 +181,47 @@ public final class SimulationRun {
         return Optional.empty();
     }
 
-    private void end(RunStatus status, @Nullable String failure, List<SimulationResult> results) throws IOException {
-        directory.write(summary(status, results));
+    private void end(RunStatus status, @Nullable String failure, List<SimulationResult> results, List<Row> ends)
+            throws IOException {
+        directory.write(summary(status, results, ends));
         manifest = manifest.ended(status, Instant.now(), failure);
         directory.write(manifest);
+        console.accept(status.name().toLowerCase(Locale.ROOT) + (failure == null ? "" : ". " + failure));
         if (!results.isEmpty()) {
-            ReportWriter.tryWrite(directory.files());
+            RunLauncher.tell(directory);
+            printResults(ends);
+            NextSteps.of(directory.files()).report().ifPresent(report -> console.accept("Report: " + report));
         }
-        console.println(status.name().toLowerCase(Locale.ROOT) + (failure == null ? "" : ". " + failure));
     }
 
-    private Summary summary(RunStatus status, List<SimulationResult> results) {
+    private void printResults(List<Row> ends) {
+        print("%10s %12s %12s %12s %9s", "gain", "final loss", "deviation", "spread", "diverged");
+        for (Row end : ends) {
+            print(
+                    "%10s %12s %12s %12s %7.0f %%",
+                    end.number(CurvesTable.GAIN),
+                    figure(end, CurvesTable.LOSS),
+                    figure(end, CurvesTable.LOSS_DEVIATION),
+                    figure(end, CurvesTable.SPREAD),
+                    100 * end.number(CurvesTable.DIVERGED_SHARE));
+        }
+    }
+
+    private static String figure(Row row, Column column) {
+        return Double.isFinite(row.number(column)) ? String.format(Locale.ROOT, "%.4g", row.number(column)) : "-";
+    }
+
+    private void print(String format, Object... values) {
+        console.accept(String.format(Locale.ROOT, format, values));
+    }
+
+    /** Its loss is that of the best gain. */
+    private Summary summary(RunStatus status, List<SimulationResult> results, List<Row> ends) {
+        Double loss = ends.stream()
+                .map(end -> end.number(CurvesTable.LOSS))
+                .filter(Double::isFinite)
+                .min(Double::compare)
+                .orElse(null);
         Double spread =
                 results.stream().mapToDouble(result -> result.spreads()[result.spreads().length - 1]).average().stream()
                         .boxed()
@@ -193,7 +234,7 @@ public final class SimulationRun {
                 results.isEmpty() ? 0 : model.rules().steps(),
                 results.isEmpty() ? 0 : model.rules().steps(),
                 null,
-                null,
+                loss,
                 null,
                 null,
                 null,

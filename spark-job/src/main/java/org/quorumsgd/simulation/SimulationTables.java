@@ -16,6 +16,7 @@ import org.quorumsgd.run.Row;
 import org.quorumsgd.run.SimulationsTable;
 import org.quorumsgd.run.TableSchema;
 import org.quorumsgd.run.TableWriter;
+import org.quorumsgd.schedule.Period;
 import org.quorumsgd.simulate.KernelDensity;
 import org.quorumsgd.simulate.Loss;
 import org.quorumsgd.simulate.SimulationResult;
@@ -76,35 +77,49 @@ record SimulationTables(RunDirectory directory, SimulatedModel model, List<Simul
     }
 
     private void curves(TableWriter table) throws IOException {
-        SimulationRules rules = model.rules();
         for (int gain = 0; gain < model.gains().size(); gain++) {
-            List<SimulationResult> runs = ofGain(gain);
-            for (int measurement = 0; measurement < rules.measurements(); measurement++) {
-                int at = measurement;
-                int step = rules.measuredStep(measurement);
-                double[] losses =
-                        runs.stream().mapToDouble(run -> run.losses()[at]).toArray();
-                double k = model.gains().get(gain);
-                double rate = rules.learningRate().at(step);
-                Row row = CurvesTable.SCHEMA
-                        .row()
-                        .set(CurvesTable.GAIN, k)
-                        .set(CurvesTable.STEP, step)
-                        .set(CurvesTable.LEARNING_RATE, rate)
-                        .set(CurvesTable.LOSS, StatUtils.mean(losses))
-                        .set(CurvesTable.LOSS_DEVIATION, Math.sqrt(StatUtils.variance(losses)))
-                        .set(CurvesTable.CENTRE_LOSS, mean(runs, run -> run.centreLosses()[at]))
-                        .set(CurvesTable.SPREAD, mean(runs, run -> run.spreads()[at]));
-                double alpha = rate * k;
-                if (alpha > 0 && alpha < 2 && rules.momentum() == 0) {
-                    double step2 = rate * rate * rules.noiseHalfWidth() * rules.noiseHalfWidth() / 3;
-                    row.set(
-                            CurvesTable.SPREAD_THEORY,
-                            rules.loss().dimension() * (1 - 1.0 / rules.agents()) * step2 / (alpha * (2 - alpha)));
-                }
-                table.append(row);
+            for (int measurement = 0; measurement < model.rules().measurements(); measurement++) {
+                table.append(curve(gain, measurement));
             }
         }
+    }
+
+    /** Returns the last row of each gain's curve. */
+    List<Row> ends() {
+        return IntStream.range(0, model.gains().size())
+                .mapToObj(gain -> curve(gain, model.rules().measurements() - 1))
+                .toList();
+    }
+
+    private Row curve(int gain, int at) {
+        SimulationRules rules = model.rules();
+        List<SimulationResult> runs = ofGain(gain);
+        int step = rules.measuredStep(at);
+        double[] losses = runs.stream().mapToDouble(run -> run.losses()[at]).toArray();
+        double k = model.gains().get(gain);
+        double rate = rules.learningRate().at(step);
+        Row row = CurvesTable.SCHEMA
+                .row()
+                .set(CurvesTable.GAIN, k)
+                .set(CurvesTable.STEP, step)
+                .set(CurvesTable.LEARNING_RATE, rate)
+                .set(CurvesTable.LOSS, StatUtils.mean(losses))
+                .set(CurvesTable.LOSS_DEVIATION, Math.sqrt(StatUtils.variance(losses)))
+                .set(CurvesTable.CENTRE_LOSS, mean(runs, run -> run.centreLosses()[at]))
+                .set(CurvesTable.SPREAD, mean(runs, run -> run.spreads()[at]))
+                .set(
+                        CurvesTable.DIVERGED_SHARE,
+                        mean(runs, run -> Double.isFinite(run.losses()[at] + run.spreads()[at]) ? 0 : 1));
+        double alpha = rate * rules.gain(k, step);
+        if (alpha > 0 && alpha < 2 && rules.momentum() == 0 && rules.exchanges().at(step)) {
+            Period period = rules.exchanges().period();
+            double steps = step <= period.singleSteps() && period.singleSteps() > 0 ? 1 : period.stepsPerExchange();
+            double ofRound = steps * rate * rate * rules.noiseVariance();
+            row.set(
+                    CurvesTable.SPREAD_THEORY,
+                    rules.loss().dimension() * (1 - 1.0 / rules.agents()) * ofRound / (alpha * (2 - alpha)));
+        }
+        return row;
     }
 
     private static double mean(List<SimulationResult> runs, ToDoubleFunction<SimulationResult> measure) {
@@ -170,12 +185,12 @@ record SimulationTables(RunDirectory directory, SimulatedModel model, List<Simul
         }
     }
 
-    private static Row height(Loss loss, double[] at, double width) {
+    private Row height(Loss loss, double[] at, double width) {
         return LandscapeTable.SCHEMA
                 .row()
                 .set(LandscapeTable.X, at[0])
                 .set(LandscapeTable.LOSS, loss.value(at))
-                .set(LandscapeTable.SMOOTHED, loss.smoothed(at, width));
+                .set(LandscapeTable.SMOOTHED, model.rules().gaussian() ? Double.NaN : loss.smoothed(at, width));
     }
 
     /** From one end of the agents' starts to the other. */

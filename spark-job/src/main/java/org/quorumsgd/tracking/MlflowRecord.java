@@ -22,6 +22,7 @@ import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.report.ConfigurationText;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.CurvesTable;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Manifest;
@@ -37,19 +38,13 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
     private static final String MANIFEST = "manifest.json";
     private static final String SUMMARY = "summary.json";
     private static final int LONGEST_VALUE = 500;
-    /** Rounds whose numbers are logged; of more every n-th, and all that were judged. */
+    /** Rounds whose numbers are logged; of more every n-th, and all that were evaluated or probed. */
     private static final int MOST_ROUNDS = 1_000;
 
-    private static final List<Column> METRICS = List.of(
-            RoundsTable.TRAIN_LOSS,
-            RoundsTable.VALIDATION_LOSS,
-            RoundsTable.VALIDATION_ERROR,
-            RoundsTable.TEST_LOSS,
-            RoundsTable.TEST_ERROR,
-            RoundsTable.SPREAD,
-            RoundsTable.GRADIENT_NORM,
-            RoundsTable.LEARNING_RATE,
-            RoundsTable.IMAGES_PER_SECOND);
+    /** The round is MLflow's step. */
+    private static final List<Column> METRICS = RoundsTable.SCHEMA.columns().stream()
+            .filter(column -> column.type() != Column.Type.STRING && !column.equals(RoundsTable.ROUND))
+            .toList();
 
     private static final Set<String> WITHOUT_EFFECT = Keys.all().stream()
             .filter(key -> key.isFree() && !key.equals(Keys.EPOCHS) && !key.equals(Keys.ROUNDS))
@@ -116,7 +111,10 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
         Map<Long, Long> times = new HashMap<>();
         for (int i = 0; i < rows.size(); i++) {
             Row row = rows.get(i);
-            if (i % every == 0 || i == rows.size() - 1 || row.isMeasured(RoundsTable.VALIDATION_LOSS)) {
+            if (i % every == 0
+                    || i == rows.size() - 1
+                    || row.isMeasured(RoundsTable.VALIDATION_LOSS)
+                    || row.isMeasured(RoundsTable.DISTORTION)) {
                 long time = time(row.number(RoundsTable.WALL_SECONDS));
                 times.put(row.whole(RoundsTable.ROUND), time);
                 METRICS.stream()
@@ -145,7 +143,39 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
             delivered(summary)
                     .forEach((key, value) -> metrics.add(new Metric(key, value, time(summary.seconds()), step)));
         }
+        metrics.addAll(ofSimulations());
         metrics.removeIf(metric -> !Double.isFinite(metric.value())); // JSON has no such numbers
+        return metrics;
+    }
+
+    /** Returns the curves of each gain by step, such as {@code loss/gain_10.0}, and the final loss at the best gain. */
+    private List<Metric> ofSimulations() throws IOException {
+        String file = CurvesTable.SCHEMA.name() + ".csv";
+        if (!directory.has(file) || !directory.has(SUMMARY)) {
+            return List.of();
+        }
+        Summary summary = Summary.fromJson(SUMMARY, bytes(directory, SUMMARY));
+        long time = time(summary.seconds());
+        List<Metric> metrics = new ArrayList<>();
+        Map<Double, List<Row>> byGain = TableReader.readAll(file, directory.open(file), CurvesTable.SCHEMA).stream()
+                .collect(Collectors.groupingBy(
+                        row -> row.number(CurvesTable.GAIN), LinkedHashMap::new, Collectors.toList()));
+        byGain.forEach((gain, rows) -> {
+            int every = 1 + (rows.size() - 1) / MOST_ROUNDS;
+            for (int i = (rows.size() - 1) % every; i < rows.size(); i += every) {
+                Row row = rows.get(i);
+                CurvesTable.SCHEMA.columns().stream()
+                        .filter(column -> !column.equals(CurvesTable.GAIN) && !column.equals(CurvesTable.STEP))
+                        .forEach(column -> metrics.add(new Metric(
+                                column.name() + "/gain_" + gain,
+                                row.number(column),
+                                time,
+                                row.whole(CurvesTable.STEP))));
+            }
+        });
+        if (summary.trainLoss() != null) {
+            metrics.add(new Metric(RoundsTable.TRAIN_LOSS.name(), summary.trainLoss(), time, summary.steps()));
+        }
         return metrics;
     }
 

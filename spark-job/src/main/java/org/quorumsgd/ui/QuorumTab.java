@@ -42,7 +42,7 @@ final class QuorumTab extends SparkUITab {
     private String frame(String page, String root) {
         String data = root + DATA + "/";
         String batch = page.equals("batch")
-                ? "<link rel=\"stylesheet\" href=\"%1$sbatch.css\"><script src=\"%1$sbatch.js\"></script>"
+                ? "<link rel=\"stylesheet\" href=\"%1$sbatch.css\"><script src=\"%1$ssweep.js\"></script><script src=\"%1$sbatch.js\"></script>"
                         .formatted(escape(data))
                 : "";
         return """

@@ -9,6 +9,7 @@ import org.apache.spark.util.kvstore.KVIndex;
 import org.quorumsgd.event.RoundCompleted;
 import org.quorumsgd.page.AlarmRules;
 import org.quorumsgd.page.KeptRounds;
+import org.quorumsgd.page.LayerSeries;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.RoundsTable;
 
@@ -34,7 +35,8 @@ record RoundRow(
         float[] losses,
         float[] learningRates,
         float[] stalenesses,
-        Map<String, Double> own)
+        Map<String, Double> own,
+        LayerSeries.Round layers)
         implements KeptRounds.Round, AlarmRules.Round {
     static final int UNKNOWN_JOB = -1;
 
@@ -46,6 +48,7 @@ record RoundRow(
         learningRates = Objects.requireNonNullElse(learningRates, NONE);
         stalenesses = Objects.requireNonNullElse(stalenesses, NONE);
         own = Objects.requireNonNullElse(own, Map.of());
+        layers = Objects.requireNonNullElse(layers, new LayerSeries.Round(List.of(), List.of()));
     }
 
     static RoundRow of(RoundCompleted event, int job, RoundTimes times) {
@@ -62,7 +65,14 @@ record RoundRow(
                 Double.isNaN(event.value(RoundsTable.MEAN_STALENESS))
                         ? NONE
                         : each(agents, RoundCompleted.Agent::staleness),
-                Map.copyOf(event.ownMetrics()));
+                Map.copyOf(event.ownMetrics()),
+                LayerSeries.Round.of(
+                        event.layers().stream()
+                                .map(layer -> String.valueOf(layer.block()))
+                                .toList(),
+                        event.layers().stream()
+                                .map(RoundCompleted.Layer::spread)
+                                .toList()));
     }
 
     static float[] computeSeconds(RoundCompleted event) {

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.page.Alarm;
 import org.quorumsgd.page.KeptRounds;
+import org.quorumsgd.page.LayerSeries;
 import org.quorumsgd.page.OwnSeries;
 import org.quorumsgd.run.Column;
 
@@ -51,6 +52,9 @@ final class RunJson {
         json.put("own", own.json());
         json.put("table", series(rows.subList(Math.max(0, rows.size() - TABLE_ROUNDS), rows.size())));
         json.put("perAgent", agents(run, rows));
+        LayerSeries layers = new LayerSeries();
+        KeptRounds.thin(rows, 0, STRIP_CAPACITY).forEach(row -> layers.add(row.round(), row.layers()));
+        json.put("perLayer", layers.json());
         MAPPER.writeValue(out, json);
     }
 

@@ -45,6 +45,9 @@ public interface Workload {
                         : ImageWorkload.prepare(configuration, hadoop);
             }
             case QUADRATIC -> new QuadraticWorkload(configuration);
+            case SIMULATION ->
+                throw InvalidInputException.of(
+                        "Invalid problem: simulation (expected images or quadratic, except in simulate, train, batch and check)");
         };
     }
 

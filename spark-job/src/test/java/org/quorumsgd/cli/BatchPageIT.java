@@ -259,7 +259,7 @@ final class BatchPageIT {
                 .orElseThrow();
     }
 
-    private static boolean answers(String url) {
+    static boolean answers(String url) {
         try {
             HttpURLConnection connection =
                     (HttpURLConnection) URI.create(url).toURL().openConnection();

@@ -1,6 +1,7 @@
 package org.quorumsgd.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.run.CurvesTable;
 import org.quorumsgd.run.DensityTable;
@@ -112,6 +115,95 @@ final class SimulateCommandTest {
         assertThat(command.exitCode()).isEqualTo(ExitCode.DIVERGED.code);
         assertThat(command.out()).anyMatch(line -> line.contains("Diverged: gain 0.0, simulation 0, step "));
         assertThat(directory.resolve("out/run/simulations.csv")).exists();
+    }
+
+    @Test
+    void aFormulaAloneIsMinimisedAndTheConsoleEndsWithResultsAndReport() throws IOException {
+        InProcess command = simulate(
+                "simulation { expression = \"(x - 7)^2\", gains = [1], steps = 600, simulations = 2, noise = 1 }");
+
+        assertThat(rows(directory.resolve("out/run"), SimulationsTable.SCHEMA))
+                .allSatisfy(
+                        row -> assertThat(row.number(SimulationsTable.VALUE)).isBetween(6.8, 7.2));
+        List<String> end =
+                command.out().subList(command.out().size() - 3, command.out().size());
+        assertThat(end.get(0)).containsSubsequence("gain", "final loss", "spread", "diverged");
+        assertThat(end.get(1)).matches(" +1.0 .* 0 %");
+        assertThat(end.get(2)).isEqualTo("Report: " + directory.resolve("out/run/report.html"));
+    }
+
+    /** On a flat loss, the spread is known in closed form. */
+    @Test
+    void aPeriodAndGaussianNoiseGiveTheSpreadOfTheory() throws IOException {
+        simulate("""
+                agents = 20, coupling { gain = 30, period = 20 }
+                simulation { loss = quadratic, curvature = 0, noise = 2, noise-distribution = gaussian, simulations = 200, steps = 1000 }
+                """);
+
+        List<Row> curves = rows(directory.resolve("out/run"), CurvesTable.SCHEMA);
+        Row end = curves.get(curves.size() - 1);
+        double expected = 0.95 * 20 * 0.01 * 0.01 * 4 / (0.3 * 1.7);
+        assertThat(end.number(CurvesTable.SPREAD_THEORY)).isCloseTo(expected, withinPercentage(1e-6));
+        assertThat(end.number(CurvesTable.SPREAD)).isCloseTo(expected, withinPercentage(7));
+    }
+
+    @Test
+    void schedulesCountTheStepsAsTheEpochs() throws IOException {
+        simulate(SMALL
+                + "epochs = 4, learning-rate { initial = 0.08, schedule = step, factor = 0.5, every-epochs = 1 }");
+
+        assertThat(rows(directory.resolve("out/run"), CurvesTable.SCHEMA).subList(0, 3))
+                .extracting(row -> row.number(CurvesTable.LEARNING_RATE))
+                .containsExactly(0.08, 0.02, 0.005);
+    }
+
+    @Test
+    void checkTrainBatchAndExportTakeASimulation() throws IOException {
+        String single = Files.writeString(directory.resolve("s.conf"), SMALL + "batch-size = 7")
+                .toString();
+        String sweep = Files.writeString(directory.resolve("b.conf"), SMALL + "batch.grid.simulation.noise = [1, 100]")
+                .toString();
+        String out = "--out=" + directory;
+
+        assertThat(InProcess.run("check", single, "--brief").out())
+                .contains(
+                        "Warning: batch-size has no effect with problem = simulation",
+                        "small: wavy-double-well, 2 gains x 3 simulations x 5 agents, 200 steps");
+        assertThat(InProcess.run("check", sweep).out()).contains("2 runs", "The configuration is valid.");
+        assertThat(InProcess.run("train", single, out, "--run-id=t").exitCode()).isZero();
+        assertThat(InProcess.run("batch", sweep, out, "--run-id=b").out())
+                .anyMatch(line -> line.contains("is best: final loss"));
+        assertThat(InProcess.run("batch", sweep, out, "--run-id=b", "--resume").out())
+                .contains("Batch b is done; nothing to resume");
+        assertThat(InProcess.run("export", directory + "/b", directory + "/t", "--to=" + directory + "/e")
+                        .exitCode())
+                .isZero();
+
+        assertThat(rows(directory.resolve("b/simulation.noise=100"), CurvesTable.SCHEMA)
+                        .get(5)
+                        .number(CurvesTable.SPREAD))
+                .isGreaterThan(100
+                        * rows(directory.resolve("b/simulation.noise=1"), CurvesTable.SCHEMA)
+                                .get(5)
+                                .number(CurvesTable.SPREAD));
+        assertThat(Files.readAllLines(directory.resolve("e/curves.csv")))
+                .hasSize(1 + 3 * 2 * 3)
+                .first()
+                .asString()
+                .startsWith("run,gain,step");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 5b7a0a085c0fc693", "2, ca655cdab941e9f3", "3, 87ec23f43355c3da", "5, 844ddadb946bedd7"})
+    void thePapersFiguresKeepTheirResults(int figure, String hash) {
+        String file =
+                Path.of("..").resolve("conf/paper/fig-" + figure + ".conf").toString();
+
+        assertThat(InProcess.run("simulate", file, "--out=" + directory, "--run-id=f")
+                        .out())
+                .noneMatch(line -> line.startsWith("Warning"));
+
+        assertThat(directory.resolve("f/summary.json")).content().contains(hash);
     }
 
     private InProcess simulate(String configuration) throws IOException {

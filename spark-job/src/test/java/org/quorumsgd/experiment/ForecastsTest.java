@@ -28,6 +28,20 @@ final class ForecastsTest {
     }
 
     @Test
+    void theSpreadHasNoBoundIfAgentsDifferOrArePulledLess() {
+        assertThat(List.of(
+                        "learning-rate.multipliers = [1, 1, 1, 0.01]",
+                        "learning-rate.schedule = plateau",
+                        "coupling.period = 4",
+                        "coupling.beta-limit = 0.1",
+                        "coupling { schedule = linear, final-gain = 1, over-epochs = 1 }"))
+                .allSatisfy(more -> assertThat(
+                                forecast("coupling.gain = 6, " + more).spreadBound())
+                        .as(more)
+                        .isNull());
+    }
+
+    @Test
     void easgdHasItsOwnLimitWhichFallsWithTheAgents() {
         Forecast forecast = forecast("algorithm = easgd, coupling.gain = 1");
         // (4 - 2h) / (2 + 2p - p h) with h = 1, p = 4

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.config.Notice;
 
@@ -23,8 +23,10 @@ final class BatchWarningsTest {
 
     @Test
     void aWarningOfAllRunsNamesNoneAndIsNotRepeatedInTraining() {
-        warnings.announce(Notice.warning("few rows"), Set.of("a", "b", "c"));
-        warnings.announce(Notice.warning("unstable"), new LinkedHashSet<>(List.of("a", "c")));
+        Notice few = Notice.warning("few rows");
+        Notice unstable = Notice.warning("unstable");
+        warnings.announce(
+                new TreeMap<>(Map.of("a", List.of(few, unstable), "b", List.of(few), "c", List.of(few, unstable))));
         console.warn("b", "few rows");
 
         assertThat(lines()).containsExactly("Warning: few rows", "Warning: a, c: unstable");

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.run.Column;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
@@ -106,9 +107,50 @@ final class MlflowTrackingTest {
         assertThat(authorizations).containsOnly("Basic YW5uOnNlY3JldA==");
     }
 
+    @Test
+    void everyNumberOfARoundIsLogged() throws IOException {
+        run(0, RunStatus.DONE);
+        Row row = RoundsTable.SCHEMA.row();
+        List<Column> columns = RoundsTable.SCHEMA.columns();
+        columns.forEach(column -> {
+            if (column.type() == Column.Type.LONG) {
+                row.set(column, 1L);
+            } else {
+                row.set(column, 0.5);
+            }
+        });
+        try (TableWriter table =
+                new TableWriter(Files.newOutputStream(directory.resolve("rounds.csv")), RoundsTable.SCHEMA)) {
+            table.append(row);
+        }
+
+        log(Map.of());
+
+        assertThat(metrics)
+                .extracting(metric -> metric.get("key").asText())
+                .containsExactlyElementsOf(
+                        columns.stream().map(Column::name).skip(1).toList());
+    }
+
+    @Test
+    void aSimulationLogsTheCurvesOfEachGain() throws IOException {
+        run(0, RunStatus.DONE);
+        Files.writeString(directory.resolve("curves.csv"), "gain,step,loss\n1.0,25,3.0\n1.0,50,2.0\n10.0,50,1.0\n");
+        Files.writeString(
+                directory.resolve("summary.json"),
+                "{\"status\": \"done\", \"algorithm\": \"qsgd\", \"agents\": 4, \"rounds\": 50, \"steps\": 50, \"seconds\": 1, \"train_loss\": 1}");
+
+        log(Map.of());
+
+        assertThat(metrics)
+                .extracting(metric -> metric.get("key").asText() + " " + metric.get("step") + " " + metric.get("value"))
+                .containsExactly(
+                        "loss/gain_1.0 25 3.0", "loss/gain_1.0 50 2.0", "loss/gain_10.0 50 1.0", "train_loss 50 1.0");
+    }
+
     /**
      * What org.mlflow:mlflow-client 2.17.2 sends when a program logs this run with it: find the experiment, make it, make the run, log
-     * parameters and metrics, end the run. Quorum's own tags come on top.
+     * parameters and metrics, end the run. Quorum's own tags and the wall time come on top.
      */
     @Test
     void callsAreThoseOfMlflowsOwnClient() throws IOException {
@@ -130,7 +172,7 @@ final class MlflowTrackingTest {
         }
         return json.isArray()
                 ? StreamSupport.stream(json.spliterator(), false)
-                        .filter(entry -> !entry.path("key").asText().startsWith("quorum."))
+                        .filter(entry -> !entry.path("key").asText().matches("quorum\\..*|wall_seconds"))
                         .map(MlflowTrackingTest::plain)
                         .toList()
                 : json.asText().equals(System.getProperty("user.name")) ? "ann" : json.asText();

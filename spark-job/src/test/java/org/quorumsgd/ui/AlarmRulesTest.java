@@ -308,7 +308,17 @@ final class AlarmRulesTest {
                 .mapToDouble(measure -> values.getOrDefault(measure, Double.NaN))
                 .toArray();
         return new RoundRow(
-                "r", round, 0, all, new float[4], new float[4], new float[4], new float[4], new float[4], Map.of());
+                "r",
+                round,
+                0,
+                all,
+                new float[4],
+                new float[4],
+                new float[4],
+                new float[4],
+                new float[4],
+                Map.of(),
+                null);
     }
 
     private static double number(String cell) {

@@ -76,7 +76,8 @@ final class RunListenerTest {
 
         int page = 0;
         // A run's page does not load the files of a batch's.
-        for (PageFile file : EnumSet.complementOf(EnumSet.of(PageFile.BATCH_SCRIPT, PageFile.BATCH_STYLE))) {
+        for (PageFile file :
+                EnumSet.complementOf(EnumSet.of(PageFile.SWEEP_SCRIPT, PageFile.BATCH_SCRIPT, PageFile.BATCH_STYLE))) {
             page += file.text().getBytes(UTF_8).length;
         }
         assertThat(out.toString().length() + page).isLessThan(300_000);

@@ -151,6 +151,7 @@ def assert_agrees_with_the_cpu(spark, settings, **on_gpu):
     for name in ("train_loss", "gradient_norm"):
         assert found.history[name].tolist() == pytest.approx(expected.history[name].tolist(), abs=1e-4)
     assert found.metrics == pytest.approx(expected.metrics, abs=1e-4)
+    return found
 
 
 def shared_buffers_and_a_resume(spark, directory):
@@ -197,20 +198,48 @@ def a_held_agent(spark, directory):
 
 
 def a_late_operator(spark, directory):
+    """Its step is repeated, and the run is resumed after it."""
+    mistake = directory / "late"
+
     def loss(module, rows):
+        assert rows.step != 10 or not mistake.exists()
         scores = module(rows["pixels"])
         if rows.step == 5:
             scores = scores + functional.adaptive_avg_pool2d(scores[None], 2).mean()
-        return functional.cross_entropy(scores, rows["label"])
+        return {"loss": functional.cross_entropy(scores, rows["label"]), "late": float(rows.step == 5)}
 
-    fitted = QuorumTorch(**classifier(loss=loss), **SHORT).fit(gpu_models().table(spark))
+    settings = classifier(model=lambda: nn.Sequential(nn.BatchNorm1d(192), nn.Linear(192, 3)), loss=loss) | LONG_ROUNDS
+    keys = {"output_dir": directory / "runs", "resume": "late", "checkpoint_every_rounds": 1}
+    mistake.touch()
+    with pytest.raises(TrainingError, match="AssertionError"):
+        QuorumTorch(**settings, **keys).fit(gpu_models().table(spark))
+    mistake.unlink()
+
+    fitted = assert_agrees_with_the_cpu(spark, settings, **keys)
 
     assert len([each for each in fitted.warnings if "adaptive_avg_pool2d_backward_cuda" in each]) == 1
     assert not manifest(fitted)["bit_exact"]
+    assert fitted.history.train_late.tolist() == pytest.approx([1 / 6, 0])
+
+
+def a_resumed_vgg(spark, directory):
+    parts, mistake = gpu_models().vgg(), directory / "vgg"
+
+    def loss(module, rows):
+        assert rows.step != 10 or not mistake.exists()
+        return parts["loss"](module, rows)
+
+    estimator = QuorumTorch(**parts | {"loss": loss}, **SHORT, output_dir=directory / "runs", resume="vgg")
+    mistake.touch()
+    with pytest.raises(TrainingError, match="AssertionError"):
+        estimator.fit(gpu_models().table(spark))
+    mistake.unlink()
+
+    assert manifest(estimator.fit(gpu_models().table(spark)))["resumptions"]
 
 
 def steps(spark, directory):
-    for kind in (steered_momentum, a_held_agent, a_late_operator):
+    for kind in (steered_momentum, a_held_agent, a_late_operator, a_resumed_vgg):
         kind(spark, directory)
 
 
@@ -290,6 +319,16 @@ def test_the_models_of_gpu_bench_have_a_dry_run():
     printed = subprocess.check_output(command, env=os.environ | {"PYSPARK_PYTHON": STAND_IN}, text=True)
 
     assert [line.partition(":")[0] for line in printed.splitlines()] == ["vgg", "unet", "resnet", "bert", "llama"]
+
+
+@pytest.mark.long
+def test_the_driver_sends_a_model_at_most_twice():
+    printed = subprocess.check_output([sys.executable, ROOT / "benchmarks/deep/driver_traffic.py"], text=True)
+
+    sent = dict(re.findall(r"(?m)^([a-z ]+): (\S+) models$", printed))
+    print(sent)
+    assert sent.keys() == {"start", "rest of the fit", "restart", "transform"}
+    assert max(map(float, sent.values())) <= 2
 
 
 if __name__ == "__main__":

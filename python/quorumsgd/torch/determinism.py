@@ -26,7 +26,7 @@ def give_up() -> None:
     torch.use_deterministic_algorithms(False)
 
 
-def allowing(work: Callable[[], T], undo: Callable[[], None] = lambda: None) -> T:
+def allowing(work: Callable[[], T], *undoing: Callable[[], None]) -> T:
     """Returns the result of `work`, which is undone and repeated if it meets such an operator."""
     global operator
     try:
@@ -36,7 +36,8 @@ def allowing(work: Callable[[], T], undo: Callable[[], None] = lambda: None) -> 
             raise
     operator = refused
     give_up()
-    undo()
+    for undo in undoing:
+        undo()
     return work()
 
 

@@ -203,7 +203,7 @@ class Network:
         backward = self._scaled_backward if self.scales_loss else self.backward
         step, undo = partial(backward, rows, key), partial(self._undo, rows)
         if self.device.type != "cpu":
-            step = partial(determinism.allowing, step, undo)
+            step = partial(determinism.allowing, step, undo, self.notes.restorer())
         loss = self.guard.step(parameters.values, step, undo)
         self._collect(rows, parameters, buffers, gradient)
         return loss

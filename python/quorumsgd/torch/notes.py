@@ -1,6 +1,6 @@
 """Means of the user's own numbers, such as the parts of a loss."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from numbers import Real
 from typing import Any
 
@@ -44,6 +44,11 @@ class Notes:
             self._sums[name] = total + value * weight, before + weight
         if len(self._sums) > _MOST:
             raise RejectedError("number of the loss's parts", len(self._sums), f"at most {_MOST}")
+
+    def restorer(self) -> Callable[[], None]:
+        """Returns a function that forgets what is added from now on."""
+        sums = dict(self._sums)
+        return lambda: setattr(self, "_sums", dict(sums))
 
     def clear(self) -> None:
         self._sums = {}

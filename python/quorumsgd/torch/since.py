@@ -50,3 +50,5 @@ LOOKED_UP_ROWS: Final = 7
 SFT_TRAINER: Final = 7
 # An optimiser inside another one keeps its groups when its state is loaded, and so follows the schedule.
 INNER_OPTIMIZERS: Final = 7
+# On a device, Lightning's hooks for the transfer of a batch get it on the host, as they do in a Trainer.
+HOOKS_ON_THE_HOST: Final = 7

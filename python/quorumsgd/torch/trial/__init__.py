@@ -15,6 +15,7 @@ from torch import Tensor
 from torch.utils._pytree import tree_leaves
 
 from quorumsgd.torch import (
+    determinism,
     evaluation,
     loss_scale,
     optimizer,
@@ -236,7 +237,7 @@ def _failed_guess(network: Network, batch: pa.RecordBatch) -> str | None:
     adapter.is_on_trial = True
     try:
         if adapter.guesses(network.definition.predict):
-            predictions.of(network, [batch], None)
+            determinism.allowing(lambda: predictions.of(network, [batch], None))
     except NoPredictionError:
         return ""
     except torch.cuda.OutOfMemoryError:

@@ -3,6 +3,8 @@
 from itertools import accumulate
 from typing import Any
 
+import torch
+
 from quorumsgd.torch.adapters.huggingface.arguments import OF_MODEL
 from quorumsgd.torch.rejection import RejectedError
 
@@ -28,6 +30,8 @@ def balance(model: Any, weight: float | str | None) -> dict[str, bool]:
 def allow_any_alignment(module: Any) -> None:
     """A GPU's grouped product needs weights at a multiple of 16 bytes, but trained parameters lie end to end."""
     if getattr(getattr(module, "config", None), "_experts_implementation", None) != "grouped_mm":
+        return
+    if torch.cuda.get_device_capability() < (8, 0):  # Transformers does without that product there.
         return
     trained = [each for each in module.parameters() if each.requires_grad]
     begins = accumulate((each.numel() for each in trained), initial=0)

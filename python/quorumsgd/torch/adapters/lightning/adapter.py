@@ -177,7 +177,8 @@ class LightningAdapter(Adapter):
 
     def _transferred(self, module: Any, rows: Rows) -> Any:
         batch, own = rows["batch"], self.own_methods(module)
-        if rows.device.type != "cpu" and {"on_before_batch_transfer", "transfer_batch_to_device"} & set(own):
+        has_hooks = {"on_before_batch_transfer", "transfer_batch_to_device"} & set(own)
+        if has_hooks and rows.device.type != "cpu" and self.run.behaviour >= since.HOOKS_ON_THE_HOST:
             batch = rows._on_host("batch")
         if "on_before_batch_transfer" in own:
             batch = self._hook(module, "on_before_batch_transfer", batch, 0)

@@ -6,6 +6,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CouplingStrength;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PeriodRule;
+import org.quorumsgd.config.RuleTraits;
 import org.quorumsgd.theory.StabilityEdge;
 
 /**
@@ -49,7 +50,7 @@ public record Stability(Configuration configuration, double curvature) {
                 : SynchronousRule.of(configuration).couplingLimit(edge);
     }
 
-    /** Returns the larger of the two ratios of a setting to its limit, so that a run is unstable from 1 on. NaN if neither is known. */
+    /** Returns the larger of the two ratios of a setting to its limit, so that a run is unstable from 1 on. NaN if that is not known. */
     public double ratio() {
         if (configuration.value(Keys.CLOCK) != ClockName.NONE
                 || configuration.value(Keys.COUPLING_PERIOD_RULE) != PeriodRule.FIXED
@@ -62,13 +63,18 @@ public record Stability(Configuration configuration, double curvature) {
             return Double.NaN;
         }
         double ofRate = curvature > 0 ? learningRate() / learningRateLimit() : Double.NaN;
-        boolean isCoupled = configuration.rule().hasGain()
-                && (configuration.value(Keys.AGENTS) > 1 || configuration.rule().lags())
+        RuleTraits rule = configuration.rule();
+        if (ofRate >= 1
+                || !rule.isCoupled()
+                || (rule.hasGain() && !rule.lags() && configuration.value(Keys.AGENTS) == 1)) {
+            return ofRate;
+        }
+        boolean pullsAtEveryStep = rule.hasGain()
                 && configuration.value(Keys.COUPLING_PERIOD) == 1
                 && configuration.value(Keys.COUPLING_EVERY_ROUNDS) == 1;
-        Double limit = isCoupled ? couplingLimit() : null;
+        Double limit = pullsAtEveryStep ? couplingLimit() : null;
         return limit == null
-                ? ofRate
+                ? Double.NaN
                 : Math.max(CouplingStrength.largest(configuration) / limit, curvature > 0 ? ofRate : 0);
     }
 }

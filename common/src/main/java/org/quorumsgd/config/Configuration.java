@@ -185,8 +185,8 @@ public final class Configuration implements Serializable {
             return this;
         }
         Map<Key<?>, Object> all = new HashMap<>(earlier.values);
+        all.remove(Keys.PYTHON_REPRODUCIBLE, true); // which is stricter if it is stated
         all.putAll(stated);
-
         return derived(new Configuration(all));
     }
 
@@ -477,13 +477,14 @@ public final class Configuration implements Serializable {
         return Warnings.of(this);
     }
 
-    /** Returns a warning for each of these overrides that does not affect {@code score}. */
-    public static List<String> scoringWarnings(List<String> overrides) {
-        return ConfigurationLoader.settings(overrides).stream()
+    /** Returns a warning for each of a saved run's overrides that does not affect {@code score}. */
+    public List<String> scoringWarnings(List<String> overrides, boolean hasNewRows) {
+        return Overrides.parse(overrides, Keys.all(), new KeyProblems()).stream()
                 .map(Setting::key)
                 .distinct()
-                .filter(key -> !Effects.affectsScoring(key))
-                .map(key -> key + " has no effect on scoring, because training has decided it")
+                .flatMap(key -> Effects.affectsScoring(this, key, hasNewRows)
+                        ? Effects.warning(this, key).stream()
+                        : Stream.of(key + " has no effect on scoring these rows"))
                 .toList();
     }
 

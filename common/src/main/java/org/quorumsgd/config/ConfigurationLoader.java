@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -333,15 +334,17 @@ public final class ConfigurationLoader {
     }
 
     /** What was to be there instead of a text that the parser takes to the letter but nobody meant so. */
-    private static Optional<String> misread(Key<?> key, ConfigValue value) {
+    private Optional<String> misread(Key<?> key, ConfigValue value) {
         String text = BatchSection.shown(value);
         if (text.indexOf(SavedText.LOST) >= 0) {
             return Optional.of("text in UTF-8; save " + value.origin().description() + " in that encoding");
         }
-        if (key.isText()
-                && !key.name().endsWith("-column")
-                && OTHER_QUOTES.matcher(text).matches()) {
-            return Optional.of("\"" + text.substring(1, text.length() - 1) + "\", with straight double quotes");
+        if (key.expected().endsWith("a path") && OTHER_QUOTES.matcher(text).matches()) {
+            String meant = "\"" + text.substring(1, text.length() - 1) + "\", with straight double quotes";
+            if (!key.equals(Keys.OUTPUT_DIR) && !new File(text).exists()) {
+                return Optional.of(meant);
+            }
+            doubts.add("The quotes of " + key + " = " + text + " are part of the path; you may have meant " + meant);
         }
         Matcher quoted = SUBSTITUTION.matcher(text);
         // Surveys export columns with such names, and a column that the table lacks is reported anyway.

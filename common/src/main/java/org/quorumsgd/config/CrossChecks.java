@@ -35,6 +35,7 @@ final class CrossChecks {
             CrossChecks::delaysNeedWholeExchanges,
             look -> look.refuse(
                     look.value(Keys.LEARNING_RATE_FLOOR) > look.value(Keys.LEARNING_RATE_INITIAL)
+                            && !look.is(Keys.PROBLEM, ProblemName.SIMULATION)
                             && look.value(Keys.MODEL_PYTHON).isEmpty(), // whose rate is known only after its trial
                     Keys.LEARNING_RATE_FLOOR,
                     "at most learning-rate.initial = " + look.value(Keys.LEARNING_RATE_INITIAL)),

@@ -50,22 +50,26 @@ final class Effects {
 
     private Effects() {}
 
-    /** Returns the first condition that keeps the key from having an effect. */
-    static Optional<Belonging> obstacle(Configuration configuration, Key<?> key) {
+    /** Names the first condition that keeps the key from having an effect. */
+    static Optional<String> warning(Configuration configuration, Key<?> key) {
         return Stream.of(
                         ofKind(configuration, key), Keys.belongings(key), FURTHER.getOrDefault(key, List.of()).stream())
                 .flatMap(belongings -> belongings)
                 .filter(belonging -> !belonging.holds(configuration))
-                .findFirst();
+                .findFirst()
+                .map(belonging -> Secrets.masked(key + " has no effect with " + belonging.text(configuration)));
     }
 
-    /** The other keys describe a training, whose result is saved. */
-    static boolean affectsScoring(Key<?> key) {
-        return key.name()
-                .matches("agents|seed|behaviour|evaluation\\.(batch-size|order)|python\\.device"
+    /** Returns whether scoring reads a key at all. The others describe a training, whose result is saved. */
+    static boolean affectsScoring(Configuration run, Key<?> key, boolean hasNewRows) {
+        String name = key.name();
+        boolean isTable = run.value(Keys.DATA_FORMAT) == DataFormat.TABLE;
+        return name.matches("behaviour|evaluation\\.(batch-size|order)|python\\.device"
                         + "|model\\.(backend|precision|gpu-algorithms|tensor-layout|batch-norm-evaluation|file)"
-                        + "|data\\.(format|path|test-path|table|reader|options|detection|decoding|[a-z]+-columns?"
-                        + "|split-by|test-fraction|pixel-order|channels|height|width|classes)");
+                        + "|data\\.(format|table|reader|options|detection|decoding|[a-z]+-columns?"
+                        + "|pixel-order|channels|height|width|classes)")
+                || (!hasNewRows && name.matches("data\\.(test-)?path"))
+                || (!hasNewRows && !isTable && name.matches("agents|seed|data\\.(split-by|test-fraction)"));
     }
 
     private static Stream<Belonging> ofKind(Configuration configuration, Key<?> key) {
@@ -103,6 +107,12 @@ final class Effects {
         add(to(Keys.SIMULATION_LOSS, LossName.QUADRATIC, LossName.ROSENBROCK), Keys.SIMULATION_CURVATURE);
         add(where(Keys.SIMULATION_DIMENSION, dimension -> dimension > 2), Keys.SIMULATION_CROSS_SECTION);
         add(where(Keys.SIMULATION_NOISE, noise -> noise > 0), Keys.SIMULATION_NOISE_DISTRIBUTION);
+        add(
+                when(
+                        Keys.SIMULATION_LEARNING_RATE,
+                        given -> !given.simulates()
+                                || given.value(Keys.LEARNING_RATE_FLOOR) <= given.value(Keys.SIMULATION_LEARNING_RATE)),
+                Keys.LEARNING_RATE_FLOOR);
         add(where(Keys.SIMULATION_HALVE_EVERY_STEPS, Optional::isPresent), Keys.SIMULATION_LEARNING_RATE_FLOOR);
         Keys.all().stream()
                 .filter(key -> key.section().equals("learning-rate") && SimulationSettings.isShared(key))
@@ -127,6 +137,20 @@ final class Effects {
         add(to(Keys.PROBLEM, ProblemName.IMAGES), Keys.START_FROM, Keys.SHUFFLE, Keys.PROBE_BATCH_SIZE);
         add(to(Keys.DATA_FORMAT, DataFormat.TABLE), Keys.SHUFFLE);
         add(where(Keys.BATCH_SIZES, List::isEmpty), Keys.BATCH_SIZE);
+        add(
+                when(
+                        Keys.ALGORITHM,
+                        given -> given.value(Keys.COUPLING_GAIN) == 0
+                                || given.rule().isCoupled()),
+                Keys.COUPLING_GAIN);
+        add(
+                when(
+                        Keys.AGENTS,
+                        given -> given.value(Keys.AGENTS) > 1
+                                || given.value(Keys.COUPLING_GAIN) == 0
+                                || given.value(Keys.ALGORITHM) != Algorithm.QSGD
+                                || given.value(Keys.COUPLING_PERIOD_RULE).isSteered()),
+                Keys.COUPLING_GAIN);
         add(when(Keys.SELECTION_KEEP, Configuration::selectsByValidation), Keys.SELECTION_METRIC);
         add(
                 when(

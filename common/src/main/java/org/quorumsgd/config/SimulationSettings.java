@@ -77,6 +77,9 @@ final class SimulationSettings {
                 momentum == 0 ? OptimiserName.SGD : OptimiserName.NESTEROV,
                 Keys.OPTIMISER_MOMENTUM,
                 momentum));
+        if (simulation.value(Keys.LEARNING_RATE_FLOOR) > simulation.value(Keys.SIMULATION_LEARNING_RATE)) {
+            values.put(Keys.LEARNING_RATE_FLOOR, 0.0);
+        }
         GainScheduleName schedule = simulation.value(Keys.COUPLING_SCHEDULE);
         if (schedule == GainScheduleName.CONSTANT || (gain == 0 && schedule == GainScheduleName.EXPONENTIAL)) {
             values.put(Keys.COUPLING_SCHEDULE, GainScheduleName.CONSTANT);

@@ -53,7 +53,7 @@ final class TypedText {
     private final String text;
     private final String origin;
 
-    /** The text with spaces in place of quoted values and comments. */
+    /** The text with underscores in place of what is quoted, and spaces in place of comments. */
     private final String bare;
 
     TypedText(String text, String origin) {
@@ -61,7 +61,8 @@ final class TypedText {
         this.origin = origin;
         this.bare = QUOTED_OR_COMMENT
                 .matcher(text)
-                .replaceAll(found -> found.group().replaceAll("[^\n]", " "));
+                .replaceAll(
+                        found -> found.group().replaceAll("[^\n]", found.group().startsWith("\"") ? "_" : " "));
     }
 
     /** @throws ConfigException if it cannot be parsed, which is a {@link Mistyped} if the cause is known */

@@ -59,11 +59,7 @@ final class Warnings {
         boolean isMeant = !configuration.value(key).equals(key.defaultValue())
                 || (!configuration.statesMostKeys()
                         && !OFF.matcher(configuration.text(key)).matches());
-        return configuration.states(key) && isMeant
-                ? Effects.obstacle(configuration, key)
-                        .map(belonging ->
-                                Secrets.masked(key.name() + " has no effect with " + belonging.text(configuration)))
-                : Optional.empty();
+        return configuration.states(key) && isMeant ? Effects.warning(configuration, key) : Optional.empty();
     }
 
     private static String rounded(double value) {

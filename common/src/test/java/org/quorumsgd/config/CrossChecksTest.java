@@ -127,8 +127,11 @@ class CrossChecksTest {
                         + " (no overshoot up to 1)");
         assertThat(load("coupling.gain = 16, learning-rate.initial = 0.125").warnings())
                 .containsExactly("QSGD is unstable: learning-rate.initial x coupling.gain = 2.000 (stable below 2)");
-        assertThat(load("coupling.gain = 100, agents = 1").warnings()).isEmpty();
-        assertThat(load("coupling.gain = 100, algorithm = none").warnings()).isEmpty();
+        // Without another agent or a coupling, nothing is unstable, and the gain is idle.
+        assertThat(load("coupling.gain = 100, agents = 1").warnings())
+                .containsExactly("coupling.gain has no effect with agents = 1");
+        assertThat(load("coupling.gain = 100, algorithm = none").warnings())
+                .containsExactly("coupling.gain has no effect with algorithm = none");
     }
 
     @Test

@@ -14,6 +14,8 @@ final class EffectsTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "algorithm = none, coupling.gain = 5 | coupling.gain has no effect with algorithm = none",
+                "agents = 1, coupling.gain = 5 | coupling.gain has no effect with agents = 1",
                 "model.width = 8 | model.width has no effect with model.preset = mlp",
                 "model.tweedie-power = 1.5 | model.tweedie-power has no effect with model.loss = cross-entropy",
                 "selection.metric = accuracy | selection.metric has no effect with selection.keep = last",
@@ -71,8 +73,14 @@ final class EffectsTest {
 
     @Test
     void scoringNamesWhatOnlyTrainingReads() {
-        assertThat(Configuration.scoringWarnings(List.of("selection.threshold=0.3", "data.label-column=y")))
-                .containsExactly("selection.threshold has no effect on scoring, because training has decided it");
+        List<String> overrides =
+                List.of("selection.threshold=0.3", "data.label-column=y", "data.path=b.csv", "python.device=cuda");
+
+        assertThat(load("model.preset = table, data.path = a.csv").scoringWarnings(overrides, true))
+                .containsExactly(
+                        "selection.threshold has no effect on scoring these rows",
+                        "data.path has no effect on scoring these rows",
+                        "python.device has no effect with model.preset = table");
     }
 
     @Test

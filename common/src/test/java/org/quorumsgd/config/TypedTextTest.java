@@ -23,6 +23,7 @@ final class TypedTextTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             name = a~coupling { gain = 0,5, period = 2 } | line 2 of a.conf: 0,5 (expected 0.5)
             learning-rate.initial = 1,5e-3 # small       | 1,5e-3 (expected 1.5e-3)
+            name: "a"~"coupling.gain": 0,5               | line 2 of a.conf: 0,5 (expected 0.5)
             rounds = 10,000                              | 10,000 (expected 10000)
             model.hidden = 64,32                         | 64,32 (expected [64,32])
             coupling.gain = "0,5"                        | did you mean 0.5?
@@ -80,7 +81,8 @@ final class TypedTextTest {
                 "simulation.gains = [0,1,5]",
                 "simulation.gains = [0, 1, 5] # [0,1, 0,5]",
                 "agents: 4~coupling.gain: 1e-1",
-                "{\"agents\": 4}"
+                "{\"agents\": 4}",
+                "model.preset = table, data { table = t, positive-class = \"'yes'\" }"
             })
     void whatIsMeantAsItIsWrittenIsClean(String text) {
         assertThat(load(text).warnings()).isEmpty();

@@ -64,8 +64,13 @@ public record ComparedRun(
         };
     }
 
+    /** Returns whether it has a result. A simulation has one unless all of its gains have diverged. */
     boolean isDone() {
-        return status.equals("done") && result != null;
+        return result != null
+                && (status.equals("done")
+                        || (status.equals(SeedGroup.DIVERGED)
+                                && !result.ends().isEmpty()
+                                && result.values().containsKey(RankingMetric.OF_SIMULATIONS.key())));
     }
 
     /** Returns the result of a run that is known to have one. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Puts rankings into words. Each sentence names its metric, because it may be quoted alone. */
 final class Findings {
@@ -37,7 +38,10 @@ final class Findings {
     private static List<String> of(Ranking ranking) {
         List<SeedGroup> rivals = ranking.rivals();
         if (rivals.isEmpty()) {
-            return List.of("No run has delivered a model with a result.");
+            return Stream.concat(
+                            Stream.of("No run has delivered a model with a result."),
+                            lost("Lost runs", ranking.groups()).stream())
+                    .toList();
         }
         RankingMetric metric = ranking.metric();
         SeedGroup best = rivals.get(0);
@@ -71,7 +75,19 @@ final class Findings {
         } else if (rivals.size() > equal.size()) {
             sentences.add(others(ranking, differences));
         }
-        lost(ranking).ifPresent(sentences::add);
+        lost("These have lost as many runs", rivals.subList(1, rivals.size())).ifPresent(sentences::add);
+        lost(
+                        "Ranked lower for their lost runs",
+                        ranking.groups().subList(rivals.size(), ranking.groups().size()))
+                .ifPresent(sentences::add);
+        List<SeedGroup> ranked = ranking.ranked();
+        List<String> partly = names(
+                ranked,
+                at -> ranked.get(at).runs().stream()
+                        .anyMatch(run -> run.isDone() && run.status().equals(SeedGroup.DIVERGED)));
+        if (!partly.isEmpty()) {
+            sentences.add("Some gains have diverged in " + listed(partly) + ", and the best of the others counts.");
+        }
         return sentences;
     }
 
@@ -82,16 +98,12 @@ final class Findings {
                 .toList();
     }
 
-    /** Those with a result come first, since their means may look better than the winner's. */
-    private static Optional<String> lost(Ranking ranking) {
-        List<String> lost = ranking.groups().stream()
-                .skip(ranking.rivals().size())
+    private static Optional<String> lost(String how, List<SeedGroup> groups) {
+        List<String> lost = groups.stream()
                 .filter(group -> group.lostShare() > 0)
                 .map(group -> group.name() + " (" + group.losses() + ")")
                 .toList();
-        return lost.isEmpty()
-                ? Optional.empty()
-                : Optional.of("Ranked lower for their lost runs: " + listed(lost) + ".");
+        return lost.isEmpty() ? Optional.empty() : Optional.of(how + ": " + listed(lost) + ".");
     }
 
     private static Optional<String> againstBaseline(Ranking ranking) {

@@ -46,8 +46,16 @@ public record SeedGroup(String name, List<ComparedRun> runs) {
         return runs.stream().anyMatch(run -> run.status().equals(status));
     }
 
+    /** Returns the number of runs that have a result. */
+    public long results() {
+        return done().count();
+    }
+
+    /** Counts the runs that have ended so without a result. */
     long count(String status) {
-        return runs.stream().filter(run -> run.status().equals(status)).count();
+        return runs.stream()
+                .filter(run -> run.status().equals(status) && !run.isDone())
+                .count();
     }
 
     /** Returns the share of its runs that have diverged or failed. */

@@ -47,7 +47,9 @@ final class StabilityRatios {
         double ratio = new Stability(given, given.value(Keys.QUADRATIC_CURVATURE)).ratio();
         return forecast == null || forecast.outerLearningRate() == null || forecast.outerLearningRateLimit() == null
                 ? ratio
-                : Math.max(ratio, forecast.outerLearningRate() / forecast.outerLearningRateLimit());
+                : Math.max(
+                        Double.isNaN(ratio) ? 0 : ratio,
+                        forecast.outerLearningRate() / forecast.outerLearningRateLimit());
     }
 
     private static List<Double> ofGains(Configuration given, RunResult run) {

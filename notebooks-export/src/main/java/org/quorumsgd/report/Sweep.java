@@ -21,7 +21,7 @@ import org.quorumsgd.run.Row;
  * The results of a comparison over the parameters in which its configurations differ. The gains of a simulation are one more parameter.
  *
  * @param axes those with numbers first
- * @param points empty unless there are two parameters, or one with numbers
+ * @param points empty if the configurations differ only in their labels
  */
 public record Sweep(RankingMetric metric, List<Axis> axes, List<Point> points) {
     /** The parameter whose values are the labels of {@code batch.runs}. */
@@ -73,21 +73,21 @@ public record Sweep(RankingMetric metric, List<Axis> axes, List<Point> points) {
 
     static Sweep of(Comparison comparison, StabilityRatios ratios) {
         RankingMetric metric = comparison.rankings().get(0).metric();
-        // If the data of a configuration have changed, its newest runs come first.
+        // If the data of a configuration have changed, its newest runs come first. Other metrics cannot share the plot.
         Map<String, SeedGroup> byLabel = new LinkedHashMap<>();
         comparison.rankings().stream()
+                .filter(ranking ->
+                        ranking.metric().equals(metric) || ranking.ranked().isEmpty())
                 .flatMap(ranking -> ranking.groups().stream())
                 .forEach(group -> byLabel.putIfAbsent(group.runs().get(0).group(), group));
         List<Point> points = new ArrayList<>();
         comparison.runs().stream()
                 .map(ComparedRun::group)
                 .distinct()
+                .filter(byLabel::containsKey)
                 .forEach(label -> points.addAll(
                         points(parameters(label), Objects.requireNonNull(byLabel.get(label)), metric, ratios)));
-        if (points.stream().anyMatch(point -> point.parameters().containsKey(GAIN))
-                && comparison.runs().stream()
-                        .anyMatch(run ->
-                                run.result() != null && !run.begun().ends().isEmpty())) {
+        if (metric.equals(RankingMetric.OF_SIMULATIONS)) {
             points.removeIf(point -> !point.parameters().containsKey(GAIN)); // simulations that have no gains yet
         }
         List<Axis> axes = points.stream()
@@ -97,7 +97,7 @@ public record Sweep(RankingMetric metric, List<Axis> axes, List<Point> points) {
                 .filter(axis -> axis.values().size() > 1)
                 .sorted(Comparator.comparing(axis -> !axis.isNumeric()))
                 .toList();
-        boolean hasShape = axes.size() > 1 || axes.stream().anyMatch(Axis::isNumeric);
+        boolean hasShape = axes.stream().anyMatch(axis -> !axis.name().equals(LABEL));
         return new Sweep(metric, axes, hasShape ? points : List.of());
     }
 

@@ -245,8 +245,7 @@ const DeliveredModel = (() => {
     ].filter(Boolean).join(' ');
   }
 
-  /** Returns the section's nodes; none for a run that has not delivered a model to speak of. */
-  /** What stands at the top of the page. */
+  /** What stands at the top of the page; nothing for a run that has not delivered a model to speak of. */
   function outcome({summary, evaluation}) {
     if (!evaluation && !summary.delivered?.best && !summary.delivered?.final_model) return [];
     return [

@@ -79,10 +79,7 @@ const Sweep = (() => {
     const height = value => HEIGHT - BOTTOM - 8 - up.share(value) * (HEIGHT - BOTTOM - TOP - 32);
     const path = (some, part) => some.map(point => `${place(point.at[x])},${height(measure.of(point)[part] ?? measure.of(point)[0])}`).join(' ');
     const limits = points.slice(1).map((point, at) => [points[at], point]).filter(pair => axis.isNumeric && pair.every(each => side(each) != null) && side(pair[0]) !== side(pair[1]))
-      .map(([one, other]) => {
-        const share = (1 - one.stability) / (other.stability - one.stability);
-        return LEFT + 20 + across.share(numbers[one.at[x]] + share * (numbers[other.at[x]] - numbers[one.at[x]])) * (width - LEFT - RIGHT - 40);
-      });
+      .map(([one, other]) => (place(one.at[x]) + place(other.at[x])) / 2);
     const ticks = drawn.length ? [...new Set([0, .25, .5, .75, 1].map(up.value))] : [];
     return {
       nodes: [
@@ -165,7 +162,7 @@ const Sweep = (() => {
           choice(name, [[BEST, 'the best'], ...plain(values)], chosen.fixed.get(name) ?? BEST, value => chosen.fixed.set(name, value)))),
       plot,
       el('div', {class: 'strip-legend'}, ...legend, plot.querySelector('.lost') && el('span', null, '× Seeds diverged.'),
-        plot.querySelector('.limit') && el('span', null, 'The dashed line is the theory’s limit of stability.'))));
+        plot.querySelector('.limit') && el('span', null, 'The dashed line parts what is stable in theory from what is not.'))));
   }
 
   /** data: null if the runs have no parameters to plot over. */

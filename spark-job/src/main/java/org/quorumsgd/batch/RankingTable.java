@@ -65,8 +65,7 @@ final class RankingTable {
     }
 
     private static String count(SeedGroup group) {
-        long done =
-                group.runs().stream().filter(run -> run.status().equals("done")).count();
+        long done = group.results();
         return (done == group.runs().size() ? "" : done + " of ") + group.runs().size();
     }
 

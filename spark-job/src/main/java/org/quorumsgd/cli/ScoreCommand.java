@@ -11,7 +11,6 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
@@ -165,7 +164,9 @@ final class ScoreCommand implements Callable<Integer> {
         // The final model has been trained on the run's test rows.
         SavedRun saved = data == null ? named.firstRun(overrides) : named.finalRun(overrides);
         given.note().ifPresent(note -> console.println("Note: " + note));
-        Configuration.scoringWarnings(overrides).forEach(warning -> console.println(Notice.warning(warning)));
+        saved.configuration()
+                .scoringWarnings(overrides, data != null)
+                .forEach(warning -> console.println(Notice.warning(warning)));
         if (data == null && saved.configuration().value(Keys.SELECTION_REFIT)) {
             console.println("Scoring the test rows with the first model, because the final one was trained on them");
         } else if (!saved.directory().path().equals(named.directory().path())) {

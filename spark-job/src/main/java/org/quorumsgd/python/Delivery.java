@@ -26,8 +26,9 @@ import org.quorumsgd.vector.HeapVector;
  * also computes the user's own metrics.
  *
  * @param step the local steps that have led to the model
+ * @param isDeterministic false if the trial or an agent has met an operator without a deterministic form
  */
-public record Delivery(PythonProblem problem, long step) implements Serializable {
+public record Delivery(PythonProblem problem, long step, boolean isDeterministic) implements Serializable {
     private static final String METRICS = "metrics.json";
     private static final int ROWS_PER_TASK = 10_000;
 
@@ -113,8 +114,7 @@ public record Delivery(PythonProblem problem, long step) implements Serializable
                 measure,
                 fresh,
                 reported);
-        if (problem.configuration().value(Keys.PYTHON_REPRODUCIBLE)
-                && problem.trial().findings().nondeterministic() == null) {
+        if (problem.configuration().value(Keys.PYTHON_REPRODUCIBLE) && isDeterministic) {
             throw InvalidInputException.of(
                     "Invalid saved model: " + found + problem.trial().findings().suspects()
                             + " (expected whatever training changes to be in a parameter or a registered buffer;"

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.quorumsgd.sharding.SliceBlocks.Holder;
 
 /**
@@ -45,10 +46,13 @@ final class Relay {
         if (holders.contains(asker)) {
             return Optional.of(asker);
         }
-        List<Holder> busy = busySources();
-        Optional<Holder> source = holders.isEmpty() && busy.isEmpty()
-                ? Optional.of(driver)
-                : holders.stream().filter(each -> !busy.contains(each)).findFirst();
+        // Either end of an overdue transfer may have stalled, so its source is neither used nor waited for.
+        List<Holder> busy = open().map(Transfer::source).toList();
+        boolean isWorthWaiting = open().anyMatch(transfer -> System.nanoTime() - transfer.begin < longestNanos);
+        Optional<Holder> source = holders.stream()
+                .filter(each -> !busy.contains(each))
+                .findFirst()
+                .or(() -> Optional.of(driver).filter(any -> !isWorthWaiting));
         source.ifPresent(each -> transfers.put(asker, new Transfer(each, System.nanoTime())));
         return source;
     }
@@ -64,15 +68,12 @@ final class Relay {
     }
 
     synchronized boolean isBusy() {
-        return !busySources().isEmpty();
+        return open().findAny().isPresent();
     }
 
-    private List<Holder> busySources() {
+    private Stream<Transfer> open() {
         return transfers.entrySet().stream()
                 .filter(each -> !isLost.test(each.getKey().executor()))
-                .map(Map.Entry::getValue)
-                .filter(transfer -> System.nanoTime() - transfer.begin < longestNanos)
-                .map(Transfer::source)
-                .toList();
+                .map(Map.Entry::getValue);
     }
 }

@@ -466,7 +466,9 @@ record PythonWorkload(
     public List<Notice> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation, long step)
             throws IOException {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(SparkContext.getOrCreate());
-        return new Delivery((PythonProblem) loaded.problem(), step).complete(context, directory, validation);
+        boolean isDeterministic = !directory.manifest().computing().containsKey(Manifest.NONDETERMINISTIC);
+        return new Delivery((PythonProblem) loaded.problem(), step, isDeterministic)
+                .complete(context, directory, validation);
     }
 
     /** Runs that have their scratch directory in common share the rows in it. */

@@ -86,6 +86,25 @@ final class ModelReportIT {
         }
     }
 
+    @Test
+    void theTrainingAndItsSynchronizationStandAboveTheConfusionMatrix() throws IOException {
+        Training training = training("class", "probe.every-epochs = 1");
+        assertThat(training.run("run").exitCode()).isZero();
+
+        try (Chromium browser = Chromium.start(directory)) {
+            browser.open(directory.resolve("run/report.html").toUri().toString());
+            browser.await("document.querySelector('[data-figure=confusion]')");
+            String above = browser.evaluate("""
+                    const edge = node => node.getBoundingClientRect().top;
+                    [...document.querySelectorAll('figure:has(canvas) figcaption')]
+                      .filter(caption => edge(caption) < edge(document.querySelector('[data-figure=confusion]')))
+                      .map(caption => caption.textContent).join()
+                    """).textValue();
+            assertThat(above)
+                    .contains("Loss", "Spread of the agents", "Spread of each layer", "Distortion of", "Noise of");
+        }
+    }
+
     /** Opens the page of a run that is still going on, ends it with the results of a real one, and returns the model's section. */
     private static String modelInTab(Chromium browser, RunFiles run) {
         SparkContext context = new SparkContext(QuorumPlugin.addTo(new SparkConf()
@@ -126,7 +145,7 @@ final class ModelReportIT {
         try (Chromium browser = Chromium.start(directory)) {
             browser.open(files.directory().resolve("report.html").toUri().toString());
             browser.await("document.querySelector('[data-figure=residuals] rect')");
-            assertThat(browser.text("#quorum-model .warning")).startsWith(warning);
+            assertThat(browser.text("#quorum-outcome .warning")).startsWith(warning);
         }
     }
 

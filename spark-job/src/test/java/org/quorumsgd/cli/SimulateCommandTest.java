@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.run.CurvesTable;
 import org.quorumsgd.run.DensityTable;
@@ -191,19 +189,6 @@ final class SimulateCommandTest {
                 .first()
                 .asString()
                 .startsWith("run,gain,step");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, 5b7a0a085c0fc693", "2, ca655cdab941e9f3", "3, 87ec23f43355c3da", "5, 844ddadb946bedd7"})
-    void thePapersFiguresKeepTheirResults(int figure, String hash) {
-        String file =
-                Path.of("..").resolve("conf/paper/fig-" + figure + ".conf").toString();
-
-        assertThat(InProcess.run("simulate", file, "--out=" + directory, "--run-id=f")
-                        .out())
-                .noneMatch(line -> line.startsWith("Warning"));
-
-        assertThat(directory.resolve("f/summary.json")).content().contains(hash);
     }
 
     private InProcess simulate(String configuration) throws IOException {

@@ -79,8 +79,9 @@ final class SweepPageIT {
                 batch.grid { agents = [2, 8], simulation.noise = [1, 100] }
                 """);
         assertThat(InProcess.run("batch", file.toString(), "--out=" + directory, "--run-id=b")
-                        .exitCode())
-                .isZero();
+                        .out())
+                .anyMatch(line -> line.startsWith("agents=8, simulation.noise=1 is best: final loss"))
+                .anyMatch(line -> line.startsWith("Some gains have diverged in agents=8, simulation.noise=1"));
 
         try (Chromium browser = Chromium.start(directory)) {
             open(browser, directory.resolve("b/report.html").toUri().toString());

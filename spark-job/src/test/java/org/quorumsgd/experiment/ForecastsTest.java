@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.algorithm.Stability;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.ensemble.CurvatureEstimate;
@@ -39,6 +40,17 @@ final class ForecastsTest {
                                 forecast("coupling.gain = 6, " + more).spreadBound())
                         .as(more)
                         .isNull());
+    }
+
+    @Test
+    void nothingIsCalledStableWhoseCouplingHasNoKnownLimit() {
+        String easgd = "optimiser.name = sgd, algorithm = easgd, coupling.gain = 16";
+
+        assertThat(new Stability(configuration(easgd), 0).ratio()).isCloseTo(4, within(1e-12));
+        assertThat(new Stability(configuration(easgd + ", coupling.period = 2"), 1).ratio())
+                .isNaN();
+        assertThat(new Stability(configuration(easgd + ", coupling.period = 2"), 40).ratio())
+                .isCloseTo(2, within(1e-12));
     }
 
     @Test

@@ -65,6 +65,12 @@ final class RelayTest {
 
         assertThat(impatient.source(A)).contains(DRIVER);
         assertThat(impatient.source(B)).contains(DRIVER);
+        impatient.ended(B, Outcome.COPIED);
+        assertThat(impatient.source(holder("c"))).contains(B);
+        assertThat(impatient.source(holder("d")))
+                .as("B may be the one that stalls")
+                .contains(DRIVER);
+        assertThat(impatient.isBusy()).as("a slow transfer keeps its source").isTrue();
     }
 
     @Test

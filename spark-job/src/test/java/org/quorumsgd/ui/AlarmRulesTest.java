@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.page.Alarm;
 import org.quorumsgd.page.AlarmRules;
+import org.quorumsgd.page.LayerSeries;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.RoundsTable;
 
@@ -318,7 +319,7 @@ final class AlarmRulesTest {
                 new float[4],
                 new float[4],
                 Map.of(),
-                null);
+                LayerSeries.Round.of(List.of(), List.of()));
     }
 
     private static double number(String cell) {

@@ -115,7 +115,7 @@ public final class Keys {
     public static final Key<Double> COUPLING_GAIN = key("coupling.gain", numberAtLeast(0), 1.0)
             .unit("1 / learning rate")
             .text(
-                    "Coupling gain k. An exchange moves an agent towards the quorum variable by the fraction alpha = k x the agents' smallest learning rate.")
+                    "Coupling gain k. An exchange moves an agent towards the quorum variable by the fraction alpha = k x the agents' smallest learning rate, or the initial one in steered rounds.")
             .with(Belonging.toRule(rule -> rule.hasGain() || !rule.isCoupled()));
     public static final Key<Integer> COUPLING_PERIOD = key("coupling.period", integerAtLeast(1), 1)
             .unit("local steps")

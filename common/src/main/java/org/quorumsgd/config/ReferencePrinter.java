@@ -84,6 +84,8 @@ public final class ReferencePrinter {
                 from the defaults below; `--set path=value` sets single keys on the command line and wins over the file.
                 These keys include all hyperparameters. Unknown keys and invalid values are all reported at once, before any work starts.
                 A key that has no effect in your run gets a warning.
+                For a default that is marked *automatic*, Quorum may choose another value from the model and the data, unless you set the key.
+                `bin/quorum check` prints what it has chosen.
                 Quote paths in files, because `//` starts a comment there. `null` means that a key is not set.
                 A resumed run may change only the keys that are marked for it. These control the length of a run, its output and its
                 fault tolerance, but not the result of any round.
@@ -99,9 +101,10 @@ public final class ReferencePrinter {
             }
             out.append(String.format(
                     Locale.ROOT,
-                    "| `%s` | `%s` | %s | %s | %s |%n",
+                    "| `%s` | `%s`%s | %s | %s | %s |%n",
                     key.name(),
                     defaultOf(key),
+                    EstimatorKeys.isAutomatic(key) ? " (automatic)" : "",
                     cell(key.unit()),
                     cell(key.expected()),
                     cell(Keys.all().contains(key) && mayChange(key) ? key.text() + " " + FREE : key.text())));

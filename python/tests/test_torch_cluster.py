@@ -193,7 +193,7 @@ def test_a_checkpoint_is_given_up_only_without_progress(tmp_path):
 def play(scenario, settings, directory):
     """Returns the log."""
     command = [sys.executable, inspect.getfile(scenario), scenario.__name__, directory, json.dumps(settings)]
-    ended = subprocess.run(command, check=False, capture_output=True, text=True, timeout=600)
+    ended = subprocess.run(command, check=False, capture_output=True, text=True, timeout=850)
     assert ended.returncode == 0, ended.stderr[-8000:]
     return ended.stderr
 

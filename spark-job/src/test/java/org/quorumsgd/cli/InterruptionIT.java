@@ -109,12 +109,16 @@ final class InterruptionIT {
         assertThat(run.summary().steps()).isZero();
         assertThat(run.summary().quorumSha256()).isNull();
 
-        InProcess again = InProcess.run(
-                "simulate", configuration.toString(), "--out", directory.toString(), "--run-id", "run", "--resume");
-        assertThat(again.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
-        assertThat(again.err())
-                .containsExactly("Invalid --resume: run (expected another --run-id: simulations have no checkpoints and"
-                        + " cannot be resumed)");
+        // SimulateCommandTest resumes a short one.
+        InProcess other = InProcess.run(
+                "simulate",
+                configuration.toString(),
+                "--out=" + directory,
+                "--run-id=run",
+                "--resume",
+                "--set=simulation.simulations=1");
+        assertThat(other.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
+        assertThat(other.err()).singleElement().asString().contains("simulation.simulations", "20000");
     }
 
     /** Goes on with the run in this JVM, to its end; gives the hash of the quorum. */

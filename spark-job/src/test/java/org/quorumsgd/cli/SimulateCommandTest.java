@@ -191,6 +191,32 @@ final class SimulateCommandTest {
                 .startsWith("run,gain,step");
     }
 
+    @Test
+    void anInterruptedSimulationStartsAgainWhenItIsResumed() throws IOException {
+        assertThat(simulate(SMALL).exitCode()).isZero();
+        Path run = directory.resolve("out/run");
+        String whole = Files.readString(run.resolve("simulations.csv"));
+        for (String name : names(run)) {
+            Path file = run.resolve(name);
+            if (name.equals("manifest.json") || name.equals("summary.json")) {
+                Files.writeString(file, Files.readString(file).replace("\"done\"", "\"interrupted\""));
+            } else {
+                Files.delete(file);
+            }
+        }
+
+        InProcess resumed = InProcess.run(
+                "simulate",
+                directory.resolve("run.conf").toString(),
+                "--out=" + run.getParent(),
+                "--run-id=run",
+                "--resume");
+
+        assertThat(resumed.exitCode()).as("%s", resumed).isZero();
+        assertThat(run.resolve("simulations.csv")).hasContent(whole);
+        assertThat(new RunFiles(run).manifest().status()).isEqualTo(RunStatus.DONE);
+    }
+
     private InProcess simulate(String configuration) throws IOException {
         Path file = Files.writeString(directory.resolve("run.conf"), configuration);
         return InProcess.run(

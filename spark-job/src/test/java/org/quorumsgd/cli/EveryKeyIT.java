@@ -48,7 +48,8 @@ final class EveryKeyIT {
                 "effort|shuffle|quorum.reported|data.(split-by|assignment)|selection.(patience|metric)|log.every-rounds"),
         PYTORCH(
                 SHORT + PENGUINS + "model.python = \"FOLDER/model.py:parts\", coupling { gain = 5, period = 4 }",
-                "shuffle|quorum.reported|data.split-by|selection.patience");
+                // This model is reproducible, is too small for threads, and has no predictions to compare with a label.
+                "shuffle|quorum.reported|data.(split-by|label-column)|selection.patience|python.(threads|reproducible)");
 
         final String text;
         /** Keys whose other value asks for what this run does anyway, such as stopping a run whose loss never rises. */
@@ -163,6 +164,7 @@ final class EveryKeyIT {
         for (String name : List.of(
                 "rounds.csv",
                 "agents.csv",
+                "final/rounds.csv",
                 "curves.csv",
                 "landscape.csv",
                 "theory.json",

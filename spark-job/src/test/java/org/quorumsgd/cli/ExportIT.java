@@ -255,8 +255,8 @@ final class ExportIT {
     private static ExecutedNotebook execute(String name, String... runs) throws IOException, InterruptedException {
         ExecutedNotebook notebook = ExecutedNotebook.of(export(name, runs).resolve("runs.ipynb"));
         List<byte[]> figures = notebook.figures();
-        // The notebook of a batch also plots its sweep.
-        assertThat(figures).hasSize(FIGURES_OF_A_NOTEBOOK + (name.equals("batch") ? 1 : 0));
+        // A notebook of several runs also plots their results side by side.
+        assertThat(figures).hasSize(FIGURES_OF_A_NOTEBOOK + (name.equals("batch") || runs.length > 1 ? 1 : 0));
         Files.createDirectories(FIGURES);
         for (int i = 0; i < figures.size(); i++) {
             Files.write(FIGURES.resolve(name + "-" + i + ".png"), figures.get(i));

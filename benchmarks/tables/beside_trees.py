@@ -10,7 +10,7 @@ import json
 import shutil
 import statistics
 import subprocess
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from functools import partial
 from importlib.metadata import version
 from pathlib import Path
@@ -78,11 +78,7 @@ def fit_catboost(table: Table, training: Examples, validation: Examples) -> Any:
 def fit_lightgbm(table: Table, training: Examples, validation: Examples) -> Any:
     estimator = lightgbm.LGBMClassifier if table.has_classes else lightgbm.LGBMRegressor
     model = estimator(n_estimators=MOST_TREES, early_stopping_round=PATIENCE, n_jobs=1, verbose=-1)
-    model.fit(*training, eval_set=[validation])
-    if table.refits:
-        model.set_params(n_estimators=model.best_iteration_, early_stopping_round=0)
-        model.fit(*map(pd.concat, zip(training, validation, strict=True)))
-    return model
+    return model.fit(*training, eval_set=[validation])
 
 
 def fit_xgboost(table: Table, training: Examples, validation: Examples) -> Any:
@@ -129,13 +125,13 @@ def cached(file: Path, measure: Callable[[], float]) -> float:
     return float(file.read_text())
 
 
-def compare(name: str, table: Table, peers: Sequence[str], options: argparse.Namespace) -> float:
+def compare(name: str, table: Table, options: argparse.Namespace) -> float:
     """Prints the row of a table, and returns its ratio."""
     directory = options.work / name
     directory.mkdir(parents=True, exist_ok=True)
     file = directory / f"{name}.csv"
     table.provide(file, options.clones)
-    trees = [cached(directory / f"{each}-{version(each)}.txt", partial(tree_loss, table, file, each)) for each in peers]
+    trees = [cached(directory / f"{each}-{version(each)}.txt", partial(tree_loss, table, file, each)) for each in TREES]
     program = options.quorum.resolve()
     key = hashlib.sha256(json.dumps([str(program), *options.set]).encode()).hexdigest()[:12]
     work = directory / f"quorum-{key}"
@@ -148,7 +144,7 @@ def compare(name: str, table: Table, peers: Sequence[str], options: argparse.Nam
     return ratio
 
 
-def main(tables: dict[str, Table], peers: Sequence[str] = tuple(TREES)) -> None:
+def main(tables: dict[str, Table]) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("work", type=Path, help="the directory for tables, runs and results")
     parser.add_argument("--only", default=",".join(tables), metavar="TABLE,...", help="default: %(default)s")
@@ -160,10 +156,10 @@ def main(tables: dict[str, Table], peers: Sequence[str] = tuple(TREES)) -> None:
     names = options.only.split(",")
     if not tables.keys() >= set(names):
         parser.error(f"Invalid --only: {options.only} (expected some of {', '.join(tables)})")
-    print(f"| Table | Test loss | Quorum | {' | '.join(peers)} | Ratio |")
-    print("|---|---|" + "--:|" * (len(peers) + 2))
-    ratios = {name: compare(name, tables[name], peers, options) for name in names}
+    print(f"| Table | Test loss | Quorum | {' | '.join(TREES)} | Ratio |")
+    print("|---|---|" + "--:|" * (len(TREES) + 2))
+    ratios = {name: compare(name, tables[name], options) for name in names}
     highest, worst = max((ratio, name) for name, ratio in ratios.items())
     print(f"\nGeometric mean: {statistics.geometric_mean(ratios.values()):.3f}. Highest: {highest:.3f} ({worst}).")
     print(f"Median: {statistics.median(ratios.values()):.3f}.")
-    print(", ".join(f"{library} {version(library)}" for library in peers))
+    print(", ".join(f"{library} {version(library)}" for library in TREES))

@@ -49,13 +49,12 @@ class Source:
 class Table:
     """A table and its task. Only the trees are told which columns are dates, codes and texts."""
 
-    source: Source | tuple[Source, ...]
-    build: Callable[..., pd.DataFrame]
+    source: Source
+    build: Callable[[BytesIO], pd.DataFrame]
     sha256: str
     label: str
     has_classes: bool = False
     is_split_by_time: bool = False
-    refits: bool = False  # whether LightGBM is trained again, on the validation rows too
     dates: tuple[str, ...] = ()
     codes: tuple[str, ...] = ()
     texts: tuple[str, ...] = ()
@@ -64,8 +63,7 @@ class Table:
         """Writes the table with a column split, unless the file already holds it."""
         if file.exists() and _sha256(file) == self.sha256:
             return
-        sources = self.source if isinstance(self.source, tuple) else (self.source,)
-        rows = self.build(*(source.read(clones) for source in sources))
+        rows = self.build(self.source.read(clones))
         rows.to_csv(file, float_format="%.10g", lineterminator="\n", index=False)
         if _sha256(file) != self.sha256:
             raise SystemExit(f"Invalid SHA-256 of {file}: {_sha256(file)} (expected {self.sha256})")

@@ -6,7 +6,7 @@
 
   <groupId>org.quorumsgd</groupId>
   <artifactId>quorum</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Quorum</name>
   <description>Quorum-coupled distributed stochastic gradient on Apache Spark</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.quorumsgd</groupId>
     <artifactId>quorum</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>quorum-benchmarks</artifactId>
   <name>Quorum benchmarks</name>

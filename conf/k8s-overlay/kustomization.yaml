@@ -9,7 +9,7 @@ resources:
 images:
   - name: quorum
     newName: registry.example.org/quorum
-    newTag: 0.6.0
+    newTag: 0.7.0
 
 # All pods find these files in /etc/quorum-nightly; together they may have 1 MiB. Every night runs the *.conf among them, and then after.sh.
 configMapGenerator:

@@ -1,4 +1,4 @@
-# Spark's own image and an unpacked Quorum. In the unpacked directory: docker build -f conf/k8s/Dockerfile -t quorum:0.6.0 .
+# Spark's own image and an unpacked Quorum. In the unpacked directory: docker build -f conf/k8s/Dockerfile -t quorum:0.7.0 .
 FROM apache/spark:3.5.9-scala2.12-java17-ubuntu
 COPY bin /opt/quorum/bin
 COPY conf /opt/quorum/conf

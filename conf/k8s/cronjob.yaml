@@ -42,7 +42,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: batch
-              image: &image quorum:0.6.0
+              image: &image quorum:0.7.0
               env:
                 - {name: IMAGE, value: *image}
                 # Whom to notify (docs/batches.md): kubectl create secret generic quorum-notify --from-literal=url=https://...

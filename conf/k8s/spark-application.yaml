@@ -9,7 +9,7 @@ spec:
   type: Java
   mode: cluster
   sparkVersion: 3.5.9
-  image: quorum:0.6.0
+  image: quorum:0.7.0
   mainClass: org.quorumsgd.cli.Quorum
   mainApplicationFile: local:///opt/quorum/lib/quorum.jar
   arguments: [train, /opt/quorum/conf/digits.conf, --out, /data/quorum/runs]
@@ -75,7 +75,7 @@ spec:
               labelSelector:
                 matchLabels: {spark-role: executor}
     # One GPU per executor, with the GPU lines of sparkConf:
-    #image: quorum-gpu:0.6.0
+    #image: quorum-gpu:0.7.0
     #gpu: {name: nvidia.com/gpu, quantity: 1}
     podSecurityContext: *pod
     securityContext: *container

@@ -18,7 +18,7 @@
     <dependency>
       <groupId>org.quorumsgd</groupId>
       <artifactId>quorum-common</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

@@ -6,7 +6,7 @@
   <!-- No child of ours: the server comes with the versions that it was made with. -->
   <groupId>org.quorumsgd</groupId>
   <artifactId>quorum-object-store</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Quorum object store</name>
   <description>For the tests: a server that speaks S3, target/server, and Hadoop's client, target/client</description>

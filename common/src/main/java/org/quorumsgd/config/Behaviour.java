@@ -19,7 +19,7 @@ public enum Behaviour {
     V5,
     /** That of release 0.6. */
     V6,
-    /** That of the next release. Its rules may still change. */
+    /** That of release 0.7. */
     V7;
 
     /** The version of new runs. */

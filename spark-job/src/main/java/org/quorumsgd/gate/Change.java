@@ -8,6 +8,10 @@ package org.quorumsgd.gate;
  * @param isBeyondChance whether two samples of one table would hardly differ so much
  */
 record Change(String column, Kind kind, double size, boolean isBeyondChance, String text) {
+    /**
+     * Each kind has the size above which a change is notable, and that above which it is gross. Most changes must be
+     * gross to refuse a night. In the rows that both nights have, most notable changes of a label refuse it too.
+     */
     enum Kind {
         /** The growth in the share of the rows that repeat another one. */
         REPEATS(0.01, 0.1),

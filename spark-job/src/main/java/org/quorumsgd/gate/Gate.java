@@ -15,7 +15,20 @@ import org.quorumsgd.run.Summary;
 import org.quorumsgd.workload.AssignedRows;
 import org.quorumsgd.workload.Workload;
 
-/** Looks for accidents in a finished run, by comparing its data and its model with those of the last good night. */
+/**
+ * Looks for accidents in a finished run, by comparing its data and its model with those of the last good night.
+ *
+ * <p>Each group of tests holds its own thresholds:
+ *
+ * <ul>
+ *   <li>{@link RowChecks} and {@link ColumnChecks} compare the rows that both nights have. {@link Change.Kind} says
+ *       how large a change of a column must be.
+ *   <li>{@link NewRowChecks} compares the new rows with earlier periods.
+ *   <li>{@link ModelChecks} applies the last good model to tonight's rows.
+ *   <li>{@link GainChecks} compares the two models, and looks for leaks.
+ *   <li>{@link SummaryChecks} compares the held-out figures of models whose predictions the gate cannot compute.
+ * </ul>
+ */
 public final class Gate {
     private Gate() {}
 

@@ -9,7 +9,9 @@ import org.quorumsgd.report.Digits;
 
 /** Applies the last good model to tonight's rows, and compares it with its own record. If it fits worse, the rows have changed. */
 record ModelChecks(Night night, LastGood last, Overlap overlap) {
+    /** The factors on the mean absolute error or log loss of the same rows that cause a warning, and a refusal. */
     private static final double NOTABLE_ERROR_FACTOR = 1.1;
+
     private static final double ERROR_FACTOR = 1.25;
     /** For rows that may be other ones. */
     private static final double UNCERTAIN_ERROR_FACTOR = 2;

@@ -25,6 +25,7 @@ final class NewRowChecks {
     /** Of a value's mean share of the rows. */
     private static final double STEADY = 0.6;
 
+    /** A numeric label that has collapsed for so long refuses the night. A shorter collapse may be a holiday. */
     private static final double HOLIDAY_DAYS = 7;
     /** Of a table's period, if its times have no known unit. */
     private static final double HOLIDAY_SHARE = 0.05;

@@ -24,14 +24,25 @@ import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.task.Task;
 
-/** How scored rows differ from the training rows, and how the model did on those with a label. */
+/**
+ * How scored rows differ from the training rows, and how the model did on those with a label.
+ *
+ * <p>This class holds the thresholds for unseen categories. The others are in {@link ValueWarnings}, {@link FarValues}
+ * and {@link PredictionWarnings}.
+ */
 public final class DataReport {
     private static final int FORMAT = 1;
     private static final int SHOWN_COLUMNS = 10;
     private static final int SHOWN_LABELS = 5;
     private static final int SHOWN_WARNINGS = 5;
+
+    /**
+     * A column gets a warning if more than this share of its values are unseen, beyond the share that was rare in
+     * training or unseen in the held-out rows. Ids that were mostly new in the held-out rows get none.
+     */
     private static final double MOSTLY = 0.5;
 
+    /** {@code --max-unseen} counts such ids if they are important and their unseen share has risen by so much. */
     private static final double FEW = 0.1;
 
     private final Tally tally;

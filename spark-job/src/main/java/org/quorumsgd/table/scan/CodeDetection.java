@@ -23,6 +23,11 @@ import org.quorumsgd.table.select.SelectedColumns;
 /**
  * Decides from the sample which whole numbers are codes, and which pairs of categorical values say more about the label than each alone.
  *
+ * <p>A code has more than {@link #FEW_VALUES} values, of which equal ones have similar labels and neighbouring ones do
+ * not. It must also pass the test of {@link DetailDetection}, alone or with another category. In a table that is much
+ * larger than the sample, a name such as {@code user_id} or erratic frequencies suffice, unless the frequent values are
+ * round, as prices are.
+ *
  * @param targets the sampled {@link LabelTargets}
  * @param rows the number of training rows
  */

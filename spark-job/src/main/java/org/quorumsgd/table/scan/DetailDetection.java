@@ -16,7 +16,12 @@ import org.quorumsgd.table.column.Feature;
 import org.quorumsgd.table.column.StatedKinds;
 import org.quorumsgd.table.select.SelectedColumns;
 
-/** Finds the numbers, times and pairs of them whose labels vary on a finer scale than bins resolve. One {@link OutOfFold} test decides. */
+/**
+ * Finds the numbers, times and pairs of them whose labels vary on a finer scale than bins resolve. One
+ * {@link OutOfFold} test decides. The mean labels of a grid's cells must remove {@link #LEAST_SHARE} of the error that
+ * the bins, categories, ids and days leave, and {@link #LEAST_SHARE_OF_LABEL} of the label's variance, by
+ * {@link #SIGNIFICANT} standard errors. Pairs are sought among the {@link #MOST_PAIRED} most promising numbers.
+ */
 public final class DetailDetection {
     /** The statistics of cells are noisy, and cost some percent where they add little. */
     private static final double LEAST_SHARE = 0.04;

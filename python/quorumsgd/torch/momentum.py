@@ -10,6 +10,7 @@ from torch.optim import SGD, Adadelta, Adagrad, Adam, Adamax, AdamW, NAdam, Opti
 
 from quorumsgd.torch.nested_optimizers import Several, members
 
+# The share of the way to the common momentum that an agent's own goes at each exchange.
 _PULL = 0.75
 _WITH_BETAS = (Adam, AdamW, Adamax, NAdam, RAdam)
 _WITH_VELOCITY = (SGD, RMSprop)

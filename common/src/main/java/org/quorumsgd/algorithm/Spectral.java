@@ -29,6 +29,9 @@ import org.quorumsgd.vector.Vector;
  *
  * {@link Flattening} is IsoLoCo's. The first factor of the stretch s gives the mean move the length of an agent's own: it is 1 where the agents
  * agree, and at most sqrt(p) where they only see noise. The second hurries a tensor that keeps its direction, such as a new head. Embeddings whose rows are not diluted follow the centre.
+ *
+ * <p>IsoLoCo flattens before the momentum, and this filter after it. A kernel counts as a matrix with a row for each
+ * output, and the rows that lie in one slice are flattened together.
  */
 final class Spectral extends SynchronousRule {
     private static final long serialVersionUID = 1L;

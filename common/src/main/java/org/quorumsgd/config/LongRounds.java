@@ -10,6 +10,10 @@ import java.util.OptionalDouble;
  * The coupling of a deep network as far as its configuration leaves it open: rare exchanges, and longer steps that make up for them. That of a
  * PyTorch model is steered by the run. docs/algorithms.md explains the rules.
  *
+ * <p>The period is sqrt(2 x steps / agents), at most one epoch and 500, but at least 20. A short run gets a shorter
+ * one, so that it still has the fewest rounds that the constants below name. EASGD gets half of that. The outer rate
+ * is 1. Without steering, the outer momentum is 0.5 for two agents and 0.6 for more.
+ *
  * @param examples those of one epoch
  * @param hasBatchNorm whether the model has running statistics, which would not suit a moving average of its parameters
  * @param hasAdaptiveOptimiser whether the model's own optimiser, if it has one, takes steps whose length does not follow the gradient's

@@ -4,7 +4,14 @@ import java.util.OptionalDouble;
 
 /**
  * Divides a run's steps among a given number of rounds. A step has the weight eta^k, where eta is the largest learning rate from that step on, and the
- * remaining rounds share the remaining weight equally. The agents' spread may correct that share; see docs/algorithms.md.
+ * remaining rounds share the remaining weight equally. The agents' spread may correct that share.
+ *
+ * <p>The rule {@code quadratic} has k = 2. The rule {@code spread} has k = 1/2, and two corrections:
+ *
+ * <pre>
+ *   share x (spread per weight so far / that of the last round)^0.3,   the factor within 1/3 and 3
+ *   pull  = (mean spread so far / last spread)^0.3,                    within 0.9 and 1.2
+ * </pre>
  */
 public final class Pacing implements RoundRule {
     private static final int MOST_CELLS = 1 << 16;

@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A Python process that imports PyTorch, which takes seconds, and then only forks workers ({@code forks.py}). It runs none of the user's code, so no
  * worker sees what another has done. All workers of this JVM with the same command and environment share one, and they outlive its death.
+ *
+ * <p>So there is one for each GPU. The JVM opens a worker's pipes through {@code /proc}. A worker imports PyTorch
+ * itself on macOS, if an import has started CUDA, or if a wrapper hides its process.
  */
 final class ForkServer {
     private static final Logger LOG = LoggerFactory.getLogger(ForkServer.class);

@@ -67,7 +67,11 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         return place == Place.ONE_TASK || place == Place.SHARDS;
     }
 
-    /** auto shards what the driver cannot hold, and what it would slow down. */
+    /**
+     * auto shards what the driver cannot hold, and what it would slow down by the estimate of {@link RoundCost}. It
+     * also shards a PyTorch model that {@linkplain WorkerNeeds#prefersFiles is large}, even in local mode. With dynamic
+     * allocation it never shards for speed, because each lost executor would cost a return to the checkpoint.
+     */
     public static ChosenPlacement of(Experiment experiment, SparkConf conf) {
         ChosenPlacement fitting = byMemory(experiment, conf);
         if (fitting.place != Place.TASKS || !mayShardForSpeed(experiment.configuration(), conf)) {

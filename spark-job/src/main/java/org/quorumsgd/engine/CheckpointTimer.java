@@ -9,6 +9,7 @@ public final class CheckpointTimer {
     /** Copying, hashing and writing on a core that also takes steps. */
     private static final double BYTES_PER_SECOND = 50e6;
 
+    /** Limits the estimate of the first write, so that the first checkpoint waits at most nine minutes. */
     private static final double LONGEST_EXPECTED_SECONDS = 60;
 
     private final double everyNanos;

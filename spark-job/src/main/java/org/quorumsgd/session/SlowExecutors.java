@@ -11,8 +11,13 @@ import org.quorumsgd.agent.AgentReport;
 
 /** Finds executors whose agents take longer than the median executor's in round after round, so that all others wait. */
 final class SlowExecutors {
+    /** An executor is slow in a round if its agents take this many times as long as those of the median executor. */
     private static final double FACTOR = 4 / 3.0;
+
+    /** It is named after so many slow rounds in a row. */
     private static final int FEWEST_ROUNDS = 10;
+
+    /** The others must also have waited this long for it in those rounds. */
     private static final double FEWEST_SECONDS = 10;
 
     private final Map<String, Streak> streaks = new HashMap<>();

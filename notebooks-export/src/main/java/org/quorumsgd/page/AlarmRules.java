@@ -10,8 +10,23 @@ import org.quorumsgd.run.Row;
 /**
  * Watches one run round by round for what usually goes wrong. Judges medians of the last {@value Typical#RECENT} logged rounds
  * (<em>recent</em>) against the run's own median so far (<em>usual</em>), so one odd round is never an alarm; an
- * alarm ends at a weaker condition than it begins at. The rules and their numbers are in {@code docs/report.md}. A function of what it
- * is shown, in that order: the same live and from an event log. Not thread-safe.
+ * alarm ends at a weaker condition than it begins at. A function of what it is shown, in that order: the same live and
+ * from an event log. Not thread-safe.
+ *
+ * <ul>
+ *   <li><em>Desynchronized</em> begins when the recent spread of coupled agents exceeds both {@value #BOUND_MARGIN}
+ *       times its bound and {@value #GROWTH_PAST_BOUND} times the usual spread, and ends below the bound. Without a
+ *       bound, it begins at {@value #GROWTH_WITHOUT_BOUND} times the usual spread, and ends at half of that.
+ *   <li><em>Collapsed</em> holds while the recent spread is below {@value #SAME_POSITION} of the squared norm of the
+ *       centre. Unless the run is steered, it also holds while learning rate x gain is at least {@value #STRONG_PULL}
+ *       and the root of the spread is less than {@value #STEPS_APART} steps (learning rate x gradient norm).
+ *   <li><em>Diverging</em> begins when the recent training loss exceeds its minimum both by half of the initial loss
+ *       and by half of the progress made, and the recent gradient norm is over {@value #GRADIENT_GROWTH} times the
+ *       usual one. It ends when the loss has recovered.
+ *   <li><em>Slower than before</em> begins when the recent throughput has been below {@value #SLOW} of the usual one
+ *       for {@value #SLOW_SECONDS} seconds, and ends above {@value #NO_LONGER_SLOW} of it.
+ *   <li><em>Slow exchanges</em> follows {@link ExchangeShare}.
+ * </ul>
  */
 public final class AlarmRules {
     /** A logged round. */

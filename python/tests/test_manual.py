@@ -17,7 +17,7 @@ def blocks(page, heading):
 
 def words(line):
     """The numbers among them are floats."""
-    return [float(word.rstrip(",.")) if re.fullmatch(r"\d+(\.\d+)?[,.]?", word) else word for word in line.split()]
+    return [float(word.rstrip(",.")) if re.fullmatch(r"[+-]?\d+(\.\d+)?[,.]?", word) else word for word in line.split()]
 
 
 def run(command, directory):
@@ -35,11 +35,26 @@ def run(command, directory):
     ("page", "heading"),
     [
         ("algorithms.md", "## Which to take"),
+        ("batches.md", "# Batches: hyperparameter sweeps and nightly runs"),
+        ("clusters.md", "## Sizes"),
+        ("explaining.md", "# Explanations and monotone constraints"),
         ("fine-tuning.md", "## Lightning"),
+        ("gate.md", "# The gate of nightly retraining"),
+        ("gpu.md", "# GPUs"),
+        ("images.md", "# Images"),
+        ("notebooks.md", "# Python and notebooks"),
         ("objectives.md", "# Objectives and metrics"),
         ("pytorch.md", "# PyTorch models"),
+        ("reading-tables.md", "# Reading tables"),
+        ("reliability.md", "# Reproducibility and fault tolerance"),
+        ("reliability.md", "## Resuming a PyTorch fit"),
+        ("report.md", "# Reports, the Spark UI and exports"),
+        ("rules.md", "# Your own coupling rule"),
+        ("runs.md", "# Runs"),
+        ("scoring.md", "# Scoring"),
         ("simulations.md", "# Simulations"),
         ("tables.md", "# Tables"),
+        ("trained-model.md", "# The trained model"),
     ],
 )
 def test_an_example_prints_what_its_page_shows(page, heading, tmp_path):
@@ -53,11 +68,9 @@ def test_an_example_prints_what_its_page_shows(page, heading, tmp_path):
         elif language == "python":
             printed += run([sys.executable, "-c", text], tmp_path)
         else:
-            for line in text.splitlines():
-                if line.startswith("$ "):
-                    printed += run(["bash", "-c", line[2:]], tmp_path)
-                elif line != "...":
-                    shown.append(line)
+            commands = re.findall(r"(?m)^\$ (.*)$", text)
+            printed += run(["bash", "-ec", "\n".join(commands)], tmp_path)
+            shown += [line for line in text.splitlines() if line != "..." and not line.startswith("$ ")]
 
     assert shown
     for line in shown:

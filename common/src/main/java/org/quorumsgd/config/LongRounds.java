@@ -8,7 +8,7 @@ import java.util.OptionalDouble;
 
 /**
  * The coupling of a deep network as far as its configuration leaves it open: rare exchanges, and longer steps that make up for them. That of a
- * PyTorch model is steered by the run. docs/algorithms.md explains the rules.
+ * PyTorch model is steered by the run. docs/algorithms.md summarises the rules.
  *
  * <p>The period is sqrt(2 x steps / agents), at most one epoch and 500, but at least 20. A short run gets a shorter
  * one, so that it still has the fewest rounds that the constants below name. EASGD gets half of that. The outer rate

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the training settings of the table preset from the size of the data and the number of agents. A key that the user gives stays,
- * and the later choices follow it. docs/tables.md explains the rules. These are the rules of new runs; see {@link FormerSettings} for the others.
+ * and the later choices follow it. docs/tables.md summarises the rules. These are the rules of new runs; see {@link FormerSettings} for the others.
  */
 class TableSettings {
     /** The largest ensemble. Further members gain next to nothing, and each costs time in scoring. */

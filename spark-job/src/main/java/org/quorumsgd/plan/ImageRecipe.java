@@ -31,7 +31,7 @@ import org.quorumsgd.workload.NoiseWorkload;
 
 /**
  * The settings that {@code init} chooses for images: the residual preset, trained for about as long as two cores need for CIFAR-10 in 25
- * minutes, or less if the data set is small. docs/images.md explains the rules.
+ * minutes, or less if the data set is small. docs/images.md summarises the rules.
  *
  * @param hasGpus whether each agent has a GPU
  */

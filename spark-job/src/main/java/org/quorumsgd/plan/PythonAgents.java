@@ -14,7 +14,7 @@ import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.schedule.Schedule;
 
-/** Chooses the agents of a PyTorch model's fit. docs/algorithms.md explains the rules. */
+/** Chooses the agents of a PyTorch model's fit. docs/algorithms.md summarises the rules. */
 public final class PythonAgents {
     /** With fewer steps for each agent, a model ends clearly worse than on one device. */
     public static final int STEPS_OF_AN_AGENT = 200;

@@ -150,7 +150,7 @@ def training(options, row):
 
 
 def steady_bytes(options, preset, agents, repetition):
-    """What docs/design.md, "Vectors on a device", says of a round with one step of Nesterov's momentum on 16 digits of 8 x 8 an agent."""
+    """What benchmarks/README.md, "Bytes between host and device", says of a round with one step of Nesterov's momentum on 16 digits of 8 x 8 an agent."""
     with open(options.work / "runs" / f"{preset}-p{agents}-{repetition}" / "quorum.npy", "rb") as array:
         n = int(re.search(rb"\((\d+),\)", array.read(128)).group(1))
     m = {"lenet": 0, "boffi-cnn": 512}[preset]
@@ -382,7 +382,7 @@ def training_lines(result):
         return []
     lines = ["", "## Trainings on digits", ""]
     lines.append("Of both repetitions where they differ. images/s: of all agents together, over the whole run. Overhead: share of the rounds' time")
-    lines.append("beyond the slowest agent's. Bytes: between host and device in a steady round, all agents; expected: docs/design.md, Vectors on a device.")
+    lines.append("beyond the slowest agent's. Bytes: between host and device in a steady round, all agents; expected: benchmarks/README.md.")
     lines += ["", cells("network", "p", "device", "test error", "images/s", "overhead", "bytes a round", "expected", "same bits twice", "s"), cells(*["---"] * 10)]
     for (preset, agents), rows in groups.items():
         same = "not repeated" if len(rows) == 1 else "yes" if len({row["quorum_sha256"] for row in rows}) == 1 else "**no**"

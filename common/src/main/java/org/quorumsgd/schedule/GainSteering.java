@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 
 /**
  * Steers agents that a gain pulls: QSGD, EASGD and SD-QSGD. Their pull does not fade with the learning rate, and a factor on that rate takes the place
- * of the outer momentum. A large spread shortens the rounds and lowers the factor. See docs/algorithms.md.
+ * of the outer momentum. A large spread shortens the rounds and lowers the factor.
  *
  * <p>The factor begins to rise after 50 steps, or a tenth of a shorter run, and a setback clears it. If the agents'
  * root mean square distance from their centre exceeds {@code wide} times its norm, the next round's length and the

@@ -6,7 +6,7 @@ import org.quorumsgd.rule.Round;
 
 /**
  * Steers a factor on the agents' learning rate, so that their spread would be a tenth of the centre's norm at the peak of the schedule. It thus
- * raises a rate that was tuned for one device, and lowers one that was tuned for the whole batch. See docs/algorithms.md.
+ * raises a rate that was tuned for one device, and lowers one that was tuned for the whole batch.
  *
  * <p>The factor begins at 0.5 and stays at least 0.05. For {@code spectral} it is at most sqrt(p / 2), which SGD's
  * momentum m raises by 1 / (1 - m), because the agents step without that momentum.

@@ -7,7 +7,7 @@ import java.util.stream.DoubleStream;
 
 /**
  * Steers the length of the rounds, the outer momentum and the clipping of gradients by the agents' training losses: {@code coupling.period-rule =
- * steered}. It reads computed values only, so the same run always takes the same rounds. See docs/algorithms.md.
+ * steered}. It reads computed values only, so the same run always takes the same rounds.
  *
  * <p>Rounds begin with 2 steps. After a round with the lowest loss so far, the length h becomes 1.25 h + 0.5, and a
  * setback halves it. The outer momentum is 0 until h reaches H / 2, and then rises to its full value in seven rounds.

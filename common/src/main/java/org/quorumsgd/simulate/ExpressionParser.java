@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads an expression by recursive descent.
+ * Reads an expression by recursive descent. It is our own, because no free Java library offers exact gradients at a cost that does
+ * not grow with the dimension.
  *
  * <pre>
  *   sum     = product { ("+" | "-") product }

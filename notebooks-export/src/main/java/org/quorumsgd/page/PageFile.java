@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /** A file of the page, none of which reads another: scripts and style sheets in the order in which a page names them. */
 public enum PageFile {
+    /** uPlot is a quarter of Chart.js's size, and is checked in because Maven Central lacks it. */
     CHART_SCRIPT("uPlot.iife.min.js"),
     CHART_STYLE("uPlot.min.css"),
     SCRIPT("quorum.js"),

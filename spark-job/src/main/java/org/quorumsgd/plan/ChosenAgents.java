@@ -14,7 +14,7 @@ import org.quorumsgd.resources.Processor;
 import org.quorumsgd.workload.MemoryEstimate;
 
 /**
- * The number of agents that {@code init} and {@code fit} choose. docs/tables.md and docs/images.md summarise the rules.
+ * The number of agents that {@code init} and {@code fit} choose. docs/tables.md summarises the rules for tables.
  *
  * @param reason what decided it, in words
  */

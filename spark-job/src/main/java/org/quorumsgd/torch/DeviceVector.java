@@ -17,7 +17,8 @@ import org.quorumsgd.vector.Vector;
  * since libtorch may fuse the two in one. Reductions are in double precision; on a processor they have {@code HeapVector}'s bits too, on
  * a GPU libtorch sums in an order of its own, which n fixes.
  *
- * <p>Its memory goes back with {@link #free} or when nothing refers to it any more. Serialized as a {@code HeapVector}.
+ * <p>Its memory goes back with {@link #free} or when nothing refers to it any more. Its owner should free it, because the
+ * garbage collector sees a few bytes where there are megabytes. Serialized as a {@code HeapVector}.
  */
 final class DeviceVector implements Vector, Serializable {
     private static final long serialVersionUID = 1L;

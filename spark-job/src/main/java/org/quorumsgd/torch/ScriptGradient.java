@@ -7,7 +7,10 @@ import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.vector.Vector;
 
-/** Of a TorchScript in training mode. */
+/**
+ * Computes the gradient of a TorchScript in training mode. The module is copied for every minibatch, runs unoptimised, and locks
+ * the random generator if it uses it. Otherwise a round would depend on what ran before or beside it.
+ */
 final class ScriptGradient implements LossGradient {
     private final ScriptNetwork network;
     private final NetworkLoss loss;

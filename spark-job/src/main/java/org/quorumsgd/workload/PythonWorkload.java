@@ -141,7 +141,7 @@ record PythonWorkload(
         });
     }
 
-    /** A delay costs more than 1 % with batch normalisation, with bounds, and in a model that is mostly embeddings (docs/algorithms.md). */
+    /** A delay costs more than 1 % with batch normalisation, with bounds, and in a model that is mostly embeddings. */
     private static boolean suitsDelay(Trial.Findings findings) {
         Layout layout = findings.layout();
         long embedded = layout.parameters().stream()

@@ -1,5 +1,6 @@
 """The examples, briefly, on small real data: Python's own documentation and the UCI digits."""
 
+import ast
 import re
 import runpy
 import sys
@@ -76,3 +77,5 @@ def test_the_guide_runs_as_it_is_written(spark, tmp_path):
     exec(code, names)
 
     assert names["trained"].metrics["validation_error"] < 0.1
+    (shown,) = re.findall(r"(?s)```text\n(.*?)```", guide)
+    assert names["trained"].metrics.keys() == ast.literal_eval(shown).keys()

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the guides of the manual: saves each {@code hocon} block under the name in its first line, and runs each {@code sh} block. */
+/** Follows the guides of the manual: saves each {@code hocon} block under the name in its first line, runs each {@code sh} block, and expects each {@code text} block in the output, apart from its numbers. */
 final class GuidesTest {
-    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(hocon|sh)\n(.*?)^```");
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(hocon|sh|text)\n(.*?)^```");
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
     /** Keeps the training short, whatever settings a preset would choose. */
@@ -71,17 +71,24 @@ final class GuidesTest {
 
     private void follow(String guide) throws IOException {
         String page = Files.readString(Path.of("../docs", guide)).replace("work/", work + "/");
+        List<String> printed = new ArrayList<>();
         for (Matcher block = BLOCK.matcher(page); block.find(); ) {
             List<String> lines = block.group(2).lines().toList();
             if (block.group(1).equals("hocon")) {
                 Files.write(Path.of(lines.get(0).substring("# ".length())), lines);
+            } else if (block.group(1).equals("sh")) {
+                lines.forEach(line -> printed.addAll(run(line + (line.startsWith("bin/quorum train") ? BRIEFLY : ""))));
             } else {
-                lines.forEach(line -> run(line + (line.startsWith("bin/quorum train") ? BRIEFLY : "")));
+                assertThat(withoutNumbers(printed)).containsAll(withoutNumbers(lines));
             }
         }
     }
 
-    private static void run(String line) {
+    private static List<String> withoutNumbers(List<String> lines) {
+        return lines.stream().map(line -> line.replaceAll("[0-9]+", "0")).toList();
+    }
+
+    private static List<String> run(String line) {
         assertThat(line).startsWith("bin/quorum ");
         InProcess command = InProcess.run(WORD.matcher(line)
                 .results()
@@ -89,5 +96,6 @@ final class GuidesTest {
                 .map(word -> word.group(word.group(1) == null ? 2 : 1))
                 .toArray(String[]::new));
         assertThat(command.exitCode()).as("%s: %s", line, command).isZero();
+        return command.out();
     }
 }

@@ -134,6 +134,7 @@ def test_delayed_rounds_have_one_result_when_agents_are_held_resumed_and_killed_
     (home / "delayed.conf").write_text(
         'model.python = "digits.py:plain", data.path = digits.parquet, agents = 2, batch-size = 32, rounds = 12\n'
         "algorithm = diloco, coupling.period = 8, exchange.delay = 0.25, checkpoint.every-rounds = 3\n"
+        "checkpoint.every-seconds = 0\n"  # Otherwise faults add checkpoints at rounds that depend on the clock.
         f'python.arguments = ["disturbances={home}"]'
     )
     quorum(home, "train", "delayed.conf", "--run-id", "delayed")

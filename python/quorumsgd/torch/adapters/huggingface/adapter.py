@@ -288,10 +288,10 @@ class HuggingFaceAdapter(Adapter):
         return smoother({"logits": outputs.logits.float()}, tokens["labels"], self._task.shifts_labels, count)
 
     def _computing(self, module: Any, rows: Rows) -> Any:
-        if rows.device.type == "cuda":
+        if isinstance(rows, Rows) and rows.device.type == "cuda":  # A user may call predict with a dict.
             experts.allow_any_alignment(module)
-        if self._is_sft and self._args.tf32 is not None and rows.device.type == "cuda":  # also for the backward pass
-            torch.backends.cuda.matmul.allow_tf32 = torch.backends.cudnn.allow_tf32 = bool(self._args.tf32)
+            if self._is_sft and self._args.tf32 is not None:  # also for the backward pass
+                torch.backends.cuda.matmul.allow_tf32 = torch.backends.cudnn.allow_tf32 = bool(self._args.tf32)
         return autocast(self._precision, rows)
 
     def classes(self, rows: Rows, label: str) -> Tensor | None:

@@ -87,6 +87,7 @@ public final class ReferencePrinter {
                 For a default that is marked *automatic*, Quorum may choose another value from the model and the data, unless you set the key.
                 `bin/quorum check` prints what it has chosen.
                 Quote paths in files, because `//` starts a comment there. `null` means that a key is not set.
+                A whole number without an upper bound must be less than 2^31.
                 A resumed run may change only the keys that are marked for it. These control the length of a run, its output and its
                 fault tolerance, but not the result of any round.
 
@@ -106,7 +107,7 @@ public final class ReferencePrinter {
                     defaultOf(key),
                     EstimatorKeys.isAutomatic(key) ? " (automatic)" : "",
                     cell(key.unit()),
-                    cell(key.expected()),
+                    cell(key.expected().replace(" and < 2^31", "")),
                     cell(Keys.all().contains(key) && mayChange(key) ? key.text() + " " + FREE : key.text())));
         }
         return out.toString();

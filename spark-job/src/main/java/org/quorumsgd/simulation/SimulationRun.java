@@ -128,9 +128,7 @@ final class SimulationRun {
                         .flatMap(List::stream)
                         .toList();
                 double seconds = seconds();
-                print(
-                        "%,d updates in %.2f s, %,.0f million a second",
-                        model.updates(), seconds, model.updates() / seconds / 1e6);
+                print("%,d updates in %.2f s, %,.0f a second", model.updates(), seconds, model.updates() / seconds);
                 return results;
             } catch (TimeoutException e) {
                 if (interruption.requested()) {

@@ -332,6 +332,18 @@ def test_a_minibatch_with_labels_in_its_padding_stays_whole():
     assert padding.groups(tokens | {"labels": mask}, labels_tokens=True) == []
 
 
+def test_predict_takes_a_plain_dict(tmp_path):
+    task = TASKS["numbers"]
+    parts = from_transformers(task.model(tmp_path), task.processor())
+    module, batch = parts["model"]().eval(), {"text": TEXTS[:4]}
+
+    with torch.no_grad():
+        found = parts["predict"](module, batch | parts["prepare"](batch))
+        expected = module(**task.processor()(TEXTS[:4], padding=True, return_tensors="pt")).logits
+
+    torch.testing.assert_close(found, expected)
+
+
 def test_a_language_model_of_behaviour_5_has_no_predictions_as_in_its_release(tmp_path):
     task = TASKS["causal"]
 

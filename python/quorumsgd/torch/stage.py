@@ -76,7 +76,7 @@ class TorchStage(KeywordParams, HasPredictionCol, MLReadable[Any], MLWritable):
 
     @classmethod
     def load(cls: type[S], path: str | os.PathLike[str]) -> S:
-        """Loads a saved stage. A model also opens from the directory of a finished run."""
+        """Loads a saved stage. A model also opens from the directory of a run, even of an interrupted one."""
         stage: S = cls.read().load(os.fspath(path))
         return stage
 

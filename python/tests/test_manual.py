@@ -100,10 +100,11 @@ def test_the_guide_to_torchscript_runs_as_it_is_written(tmp_path):
     (tmp_path / "work").mkdir()
     use = f"import torch\n{loading}assert model(torch.zeros(3, 1, 8, 8)).shape == (3, 10)"
 
-    printed, _ = follow([*steps, ("python", use)], tmp_path)
+    printed, (shown,) = follow([*steps, ("python", use)], tmp_path)
 
+    error = next(words(line)[-1] for line in printed if line.startswith("  test error"))
     # On another processor, one more wrong image would exceed the tolerance of the other examples.
-    assert next(words(line)[-1] for line in printed if line.startswith("  test error")) < 0.1
+    assert error == pytest.approx(words(shown)[-1], abs=0.02)
 
 
 def test_the_guide_to_pytorch_runs_on_the_command_line(tmp_path):

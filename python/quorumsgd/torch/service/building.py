@@ -8,7 +8,7 @@ import pyarrow as pa
 import torch
 
 from quorumsgd._keys import LARGE
-from quorumsgd.torch import determinism, since, trial
+from quorumsgd.torch import determinism, requirements, since, trial
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.embeddings import Embeddings
@@ -104,6 +104,8 @@ class Building:
             batch_size,
         )
         self.definition = self.network.definition
+        assert self._build is not None
+        findings["layout"]["requirements"] = requirements.of(self.definition, *self._build.args[:2])
         return findings
 
     def give_up_determinism(self) -> None:

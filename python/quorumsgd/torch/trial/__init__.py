@@ -20,7 +20,6 @@ from quorumsgd.torch import (
     loss_scale,
     optimizer,
     predictions,
-    requirements,
     since,
     state,
     traits,
@@ -120,7 +119,6 @@ def run(
         layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
     if definition.adapter.has_columns(definition.predict):
         layout["derivedColumns"] = list(definition.adapter.derived_columns)
-    layout["requirements"] = requirements.of(definition)
     evaluation.sums(network, sample, batch_size, 0, parts := Notes())
     names, metrics = list(parts.take()), evaluation.early_metrics(network, sample, batch_size, 0)
     if twice := metrics.keys() & names:

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.model.MlflowModel;
 import org.quorumsgd.model.ModelWriter;
 
-/** The files that make the run of a PyTorch model an MLflow model. They include the worker's code, so a server needs no Quorum. */
+/** The files that make the run of a PyTorch model an MLflow model. They include the whole Python package, so a server needs no Quorum. */
 final class ServedModule {
-    private static final String PACKAGE = "quorumsgd/torch";
+    private static final String PACKAGE = "quorumsgd";
 
     private static final String LOADER = """
             \"""MLflow's loader of this run. It uses the package quorumsgd, or its copy in this directory.\"""
@@ -77,11 +77,12 @@ final class ServedModule {
         ZipOutputStream zip = new ZipOutputStream(out);
         try (FileSystem jar = Files.isDirectory(code) ? null : FileSystems.newFileSystem(code);
                 Stream<Path> modules = Files.walk(directory(code, jar))) {
-            add(zip, "quorumsgd/__init__.py", new byte[0]);
             for (Path module : modules.filter(each -> each.toString().endsWith(".py"))
                     .sorted()
                     .toList()) {
-                add(zip, PACKAGE + "/" + directory(code, jar).relativize(module), Files.readAllBytes(module));
+                String name = directory(code, jar).relativize(module).toString();
+                // The package's own start would add its jar, which is not here, to the server's Spark sessions.
+                add(zip, PACKAGE + "/" + name, name.equals("__init__.py") ? new byte[0] : Files.readAllBytes(module));
             }
         }
         zip.finish();

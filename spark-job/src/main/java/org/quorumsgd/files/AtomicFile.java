@@ -58,10 +58,12 @@ final class AtomicFile {
             Path beside = new Path(file.getParent(), "." + file.getName() + "." + UUID.randomUUID() + ".tmp");
             try {
                 content.write(fileSystem, beside);
+                Durable.sync(fileSystem, beside);
                 if (isAzure(fileSystem)) {
                     overwrite(fileSystem, beside, file);
                 } else {
                     rename(fileSystem, beside, file);
+                    Durable.syncName(fileSystem, file);
                 }
             } catch (IOException | RuntimeException | FSError e) {
                 discard(fileSystem, beside, e);

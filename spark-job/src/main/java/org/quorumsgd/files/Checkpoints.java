@@ -176,6 +176,7 @@ public final class Checkpoints {
         Path target = afterRound(state.rounds());
         if (!path.getName().equals(target.getName())) {
             rename(path, target);
+            Durable.syncName(fileSystem, target);
         }
         deleteSuperfluous();
     }

@@ -189,6 +189,27 @@ def test_score_reads_a_csv_file_in_the_types_of_training_and_keeps_its_texts(tmp
     assert "Invalid data: all 30 rows have the same prediction" in output
 
 
+def test_a_broken_export_leaves_the_scores_of_a_python_model(tmp_path):
+    (tmp_path / "line.py").write_text(
+        "from torch import nn\n"
+        "def predict(model, rows): return model(rows['x'].nan_to_num().sqrt()[:, None])[:, 0]\n"
+        "def loss(model, rows): return (predict(model, rows) - rows['label']).square().mean()\n"
+        "def parts(): return {'model': lambda: nn.Linear(1, 1), 'loss': loss, 'predict': predict}\n"
+    )
+    (tmp_path / "t.csv").write_text("id,x,label\n" + "".join(f"{row},{row}.5,{row}.5\n" for row in range(200)))
+    (tmp_path / "t.conf").write_text('model.python = "line.py:parts", data.path = t.csv, agents = 1, rounds = 1')
+    score = "score", "runs/r", "--to=scores", "--overwrite"
+    quorum(tmp_path, "train", "t.conf", "--run-id=r", "then", *score, "--data=t.csv")
+
+    for rows, reason in {
+        "1,\n2,\n": "column x, which the model reads, is missing in all rows",
+        "1,2.5\n2,-1.5\n": "the prediction is NaN or infinite in 1 of 2 rows",
+    }.items():
+        (tmp_path / "new.csv").write_text(f"id,x\n{rows}")
+        assert f"Invalid data: {reason} (expected usable" in quorum(tmp_path, *score, "--data=new.csv", expected=2)
+        assert len(pd.read_parquet(tmp_path / "scores")) == 200
+
+
 def test_a_batch_sweeps_the_learning_rate_of_the_models_optimiser(home, undisturbed):
     (home / "batch.conf").write_text('include "run.conf"\nbatch.grid { learning-rate.initial = [0.01, 0.001] }')
 

@@ -51,7 +51,7 @@ final class ScoreCommand implements Callable<Integer> {
         @Option(
                 names = "--overwrite",
                 required = true,
-                description = "Replaces the existing rows; with --partition, only those of that partition.")
+                description = "Replaces the existing scores; with --partition, only those of that partition.")
         private boolean overwrite;
 
         ScoreDestination.Existing choice() {
@@ -119,6 +119,12 @@ final class ScoreCommand implements Callable<Integer> {
             description =
                     "Writes no rows and fails if the data report has a warning, such as of a column that is empty, constant or far out of range.")
     private boolean failsOnWarnings;
+
+    @Option(
+            names = "--accept-broken-data",
+            description = "Changes existing rows even if the input is empty, an important column has lost its values,"
+                    + " or predictions are missing.")
+    private boolean acceptsBrokenData;
 
     @Option(
             names = "--exempt",
@@ -215,8 +221,8 @@ final class ScoreCommand implements Callable<Integer> {
             Optional<ReportFile> file,
             Optional<ScoreDestination> destination)
             throws IOException {
-        ScoreReview review =
-                new ScoreReview(() -> scored.report(training), Optional.ofNullable(maxUnseen), failsOnWarnings, file);
+        ScoreReview review = new ScoreReview(
+                scored, training, Optional.ofNullable(maxUnseen), failsOnWarnings, acceptsBrokenData, file);
         if (destination.isPresent()) {
             destination.get().write(scored.rows(), review);
             console.println("Written to " + destination.get());

@@ -44,6 +44,7 @@ record FileByFile(FileSystem files, Path work, Path content, Path target) {
 
     /** Makes the new files permanent and marks old ones for removal by {@link #recover}. */
     void commit(List<String> removed) throws IOException {
+        Durable.syncName(files, new Path(target, SUCCESS));
         List<String> replaced = names(files, content);
         write(
                 REMOVING,

@@ -88,6 +88,7 @@ public final class StagedDirectory implements Closeable {
 
     /** Makes the content the target's only content. */
     public void replace() throws IOException {
+        Durable.sync(files, content());
         checkOwner();
         boolean exists = files.exists(target);
         if (exists && !isInside() && isLocal(target) && LocalExchange.exchange(local(content()), local(target))) {
@@ -114,6 +115,7 @@ public final class StagedDirectory implements Closeable {
 
     /** Adds the content to the target's. If this fails, {@link #close} takes out what was added. */
     public void append() throws IOException {
+        Durable.sync(files, content());
         checkOwner();
         if (!files.exists(target)) {
             replace();
@@ -137,6 +139,7 @@ public final class StagedDirectory implements Closeable {
 
     private void discard() throws IOException {
         repair();
+        Durable.syncName(files, target); // The old content is in the work directory.
         delete(files, work);
         if (names(files, work.getParent()).isEmpty()) {
             files.delete(work.getParent(), false);

@@ -19,6 +19,7 @@ import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.types.DataTypes;
 import org.quorumsgd.compat.Seqs;
+import org.quorumsgd.files.Durable;
 import org.quorumsgd.files.StagedDirectory;
 import org.quorumsgd.score.ScoreDestination.Existing;
 import org.quorumsgd.score.TableDirectories.Spec;
@@ -96,6 +97,7 @@ final class CatalogOutput implements Output {
     public void write(Dataset<Row> given, Review review) throws IOException {
         String provider =
                 table.table().provider().isDefined() ? table.table().provider().get() : to.format();
+        columns.checkReplaceable(review.predicted());
         Dataset<Row> rows = Formats.writable(given, provider);
         temporary.dropAll();
         for (FileStatus left : new Occupants(files(root)).list(container())) {
@@ -121,6 +123,7 @@ final class CatalogOutput implements Output {
             insert(aligned, staging);
             review.approve();
             to.checkVacant(this);
+            Durable.sync(files(work), work);
             publish(new TableDirectories(session, temporary.definition()), work);
         } finally {
             temporary.cleanUp(() -> discard(work));

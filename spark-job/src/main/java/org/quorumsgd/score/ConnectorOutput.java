@@ -82,9 +82,12 @@ record ConnectorOutput(
                     Footprint.resolved(new Path(name), session.sparkContext().hadoopConfiguration());
             Occupants occupants =
                     new Occupants(path.getFileSystem(session.sparkContext().hadoopConfiguration()));
-            Optional<String> occupant = occupants.lakeFormat(path).isPresent() ? Optional.empty() : occupants.of(path);
-            if (occupant.isPresent()) {
-                throw to.invalid("a separate location; it " + occupant.get());
+            if (occupants.lakeFormat(path).isEmpty()) {
+                Optional<String> occupant = occupants.of(path);
+                if (occupant.isPresent()) {
+                    throw to.invalid("a separate location; it " + occupant.get());
+                }
+                to.checkReplaceable(occupants, path);
             }
         }
         if (table.isPresent()) {
@@ -120,10 +123,10 @@ record ConnectorOutput(
 
     @Override
     public void write(Dataset<Row> rows, Review review) throws IOException {
-        if (!review.canReject()) {
-            commit(rows);
-            return;
+        if (table.isPresent()) {
+            columns().checkReplaceable(review.predicted());
         }
+        // A connector publishes as it writes, so the review needs all rows before that.
         rows.persist(StorageLevel.DISK_ONLY());
         try {
             rows.write().format("noop").mode(SaveMode.Append).save();

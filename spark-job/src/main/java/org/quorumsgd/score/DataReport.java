@@ -22,6 +22,7 @@ import org.quorumsgd.metric.Metric;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.run.HeldOutProfile;
+import org.quorumsgd.score.ScoreDestination.Existing;
 import org.quorumsgd.task.Task;
 
 /**
@@ -35,6 +36,7 @@ public final class DataReport {
     private static final int SHOWN_COLUMNS = 10;
     private static final int SHOWN_LABELS = 5;
     private static final int SHOWN_WARNINGS = 5;
+    private static final String NO_ROWS = "there are no rows to score";
 
     /**
      * A column gets a warning if more than this share of its values are unseen, beyond the share that was rare in
@@ -48,6 +50,7 @@ public final class DataReport {
     private final Tally tally;
     private final List<Shares> columns = new ArrayList<>();
     private final List<String> valueWarnings = new ArrayList<>();
+    private final List<String> defects = new ArrayList<>();
     private final Optional<RunRows.Label> label;
     private final Optional<Task> task;
 
@@ -78,8 +81,10 @@ public final class DataReport {
         }
     }
 
-    /** @param model empty for a PyTorch model, of which only the rows and errors are known */
-    DataReport(Tally tally, Optional<TrainedModel> model, Optional<RunRows.Label> label, TrainingValues training) {
+    /** Of a PyTorch model, only the rows, their gaps and the errors are known. */
+    DataReport(Tally tally, Scorer scorer, Optional<RunRows.Label> label, TrainingValues training) {
+        Optional<TrainedModel> model = scorer.network();
+        ValueWarnings values = new ValueWarnings(tally, training);
         this.task = model.map(TrainedModel::task);
         this.tally = tally;
         this.label = label;
@@ -88,7 +93,11 @@ public final class DataReport {
             for (Column column : table.preparation().columns()) {
                 columns.add(shares(columns.size(), column, layout.categories(columns.size()), training));
             }
-            valueWarnings.addAll(new ValueWarnings(tally, training).of(table.preparation()));
+            valueWarnings.addAll(values.of(table.preparation()));
+            defects.addAll(values.lost(table.preparation()));
+        } else {
+            defects.addAll(values.lost(scorer.inputs()));
+            valueWarnings.addAll(defects);
         }
         PredictionWarnings predictions = new PredictionWarnings(
                 tally.predictions,
@@ -102,6 +111,8 @@ public final class DataReport {
             predictions.unusual().ifPresent(valueWarnings::add);
         }
         predictions.notNumbers().ifPresent(valueWarnings::add);
+        predictions.notNumbers().ifPresent(defects::add);
+        predictions.missing(tally.rows).ifPresent(defects::add);
     }
 
     private Shares shares(int index, Column column, Optional<Column> categories, TrainingValues training) {
@@ -159,13 +170,23 @@ public final class DataReport {
 
     /** Rejects the rows, in one line, if there is any warning about them. */
     public void requireNoWarnings() {
-        List<String> warnings = warnings();
-        if (!warnings.isEmpty()) {
-            int shown = Math.min(SHOWN_WARNINGS, warnings.size());
+        reject(warnings(), "no warnings by --fail-on-warnings; no rows were written");
+    }
+
+    /** Does the same if they would spoil existing rows: they are none, an important column has lost its values, or predictions are missing. */
+    void requireFitFor(Existing change) {
+        reject(
+                tally.rows == 0 && change == Existing.OVERWRITE ? List.of(NO_ROWS) : defects,
+                "usable scores, or --accept-broken-data; the existing rows are unchanged");
+    }
+
+    private static void reject(List<String> reasons, String expected) {
+        if (!reasons.isEmpty()) {
+            int shown = Math.min(SHOWN_WARNINGS, reasons.size());
             throw InvalidInputException.of(
-                    PlainLine.of("Invalid data: " + String.join(". Also, ", warnings.subList(0, shown))
-                            + (shown < warnings.size() ? ". --report lists " + (warnings.size() - shown) + " more" : "")
-                            + " (expected no warnings by --fail-on-warnings; no rows were written)"));
+                    PlainLine.of("Invalid data: " + String.join(". Also, ", reasons.subList(0, shown))
+                            + (shown < reasons.size() ? ". --report lists " + (reasons.size() - shown) + " more" : "")
+                            + " (expected " + expected + ")"));
         }
     }
 
@@ -213,7 +234,7 @@ public final class DataReport {
         }
         warnings.addAll(valueWarnings);
         if (tally.rows == 0) {
-            warnings.add("there are no rows to score");
+            warnings.add(NO_ROWS);
         }
         if (tally.rowsWithUnseenLabel > 0) {
             List<String> names =

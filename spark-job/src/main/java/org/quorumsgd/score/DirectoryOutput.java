@@ -71,6 +71,7 @@ final class DirectoryOutput implements Output {
         if (to.partition().isPresent() || to.existing() == Existing.APPEND) {
             checkLayout(occupants);
         }
+        to.checkReplaceable(occupants, target);
     }
 
     /** Rows that are added must keep the directory readable as one table. */
@@ -132,6 +133,7 @@ final class DirectoryOutput implements Output {
             writer(conformed(rows)).save(staged.content().toString());
             review.approveIn(files, staged.content());
             to.checkVacant(this);
+            to.checkReplaceable(new Occupants(files), target);
             if (appending) {
                 staged.append();
             } else {

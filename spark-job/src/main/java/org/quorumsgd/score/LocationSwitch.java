@@ -20,6 +20,7 @@ import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.SerializableConfiguration;
+import org.quorumsgd.files.Durable;
 import org.quorumsgd.files.StagedDirectory;
 import org.quorumsgd.score.TableDirectories.Spec;
 
@@ -39,6 +40,7 @@ record LocationSwitch(TableDirectories table, Configuration hadoop, Path work) {
         try (OutputStream out = files.create(journal(), true)) {
             new ObjectMapper().writeValue(out, journal);
         }
+        Durable.sync(files, journal());
         table.relocate(replacements);
     }
 

@@ -11,11 +11,13 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
+import org.quorumsgd.files.Durable;
 
 /**
  * A new managed table of plain files in the session catalog, which is written under a temporary name and then renamed. An old table of
  * its name, which has other columns, is renamed out of the way just before and dropped afterwards. In a catalog that cannot
- * rename, such as AWS Glue's, the table is created under its own name once all rows are written, and their files are copied there.
+ * rename, such as AWS Glue's, a new table is created under its own name once all rows are written, and their files are copied there.
+ * An old one is not replaced there, because it would have to be dropped first.
  */
 record NewTableOutput(ScoreDestination to, SparkSession session, TableIdentifier table, String format)
         implements Output {
@@ -62,25 +64,36 @@ record NewTableOutput(ScoreDestination to, SparkSession session, TableIdentifier
             // The table exists before it has files, so that dropping it always removes them.
             String staging = temporary.newName().quotedString();
             to.writerOfNewTable(rows.limit(0), format).saveAsTable(staging);
+            if (replacing) {
+                requireRenaming(temporary);
+            }
             new TableColumns(to, session, temporary.definition().schema(), List.of())
                     .align(Formats.writable(rows, format))
                     .write()
                     .insertInto(staging);
             review.approve();
-            TableIdentifier written = temporary.definition().identifier();
-            if (renamed(replacing ? table : written, replacing ? temporary.displaced() : table)) {
-                if (replacing) {
-                    catalog.renameTable(written, table);
-                }
-            } else if (replacing) {
-                replaceFrom(temporary);
-            } else {
-                createFrom(temporary.definition(), temporary);
+            CatalogTable written = temporary.definition();
+            Path files = new Path(written.location());
+            Durable.sync(files.getFileSystem(session.sessionState().newHadoopConf()), files);
+            if (replacing) {
+                catalog.renameTable(table, temporary.displaced());
+                catalog.renameTable(written.identifier(), table);
+            } else if (!renamed(written.identifier(), table)) {
+                createFrom(written, temporary);
             }
             session.catalog().refreshTable(table.quotedString());
         } finally {
             temporary.cleanUp(() -> recover(to, session, table));
         }
+    }
+
+    /** Tries it with the empty temporary table, before any row is computed. */
+    private void requireRenaming(TemporaryTables temporary) {
+        if (!renamed(temporary.newName(), temporary.displaced())) {
+            throw to.invalid("a table with the columns of the new rows, or a new one; this catalog cannot rename"
+                    + " tables, so other columns would need it to be dropped first");
+        }
+        session.sessionState().catalog().renameTable(temporary.displaced(), temporary.newName());
     }
 
     /** Returns false if the catalog does not support renaming. Its clients say so in exceptions of many classes. */
@@ -95,21 +108,6 @@ record NewTableOutput(ScoreDestination to, SparkSession session, TableIdentifier
                 return false;
             }
             throw e;
-        }
-    }
-
-    /** Once the old table is dropped, the staged rows are the only ones, so they outlive a failure. */
-    private void replaceFrom(TemporaryTables temporary) throws IOException {
-        CatalogTable written = temporary.definition();
-        try {
-            temporary.drop(table);
-            createFrom(written, temporary);
-        } catch (Exception e) { // Spark throws checked exceptions that it does not declare
-            temporary.keep();
-            throw new IOException(
-                    "the old table may be gone, and the new rows stay in "
-                            + written.identifier().unquotedString() + " until the next score to it: " + e.getMessage(),
-                    e);
         }
     }
 

@@ -6,15 +6,22 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.security.AccessControlException;
 import org.quorumsgd.files.StagedDirectory;
 
-/** Finds what plain files must never replace or be mixed with: runs, and Delta, Hudi and Iceberg tables. */
+/** Finds what plain files must never replace or be mixed with: runs, Delta, Hudi and Iceberg tables, and the user's own files. */
 record Occupants(FileSystem files) {
     private static final String MANIFEST = "manifest.json";
+    private static final Pattern PART = Pattern.compile("part-\\d+.*");
+
+    /** What score, Spark's committers and file browsers put beside the rows. */
+    private static final Pattern BESIDE_ROWS =
+            Pattern.compile("_(quorum|SUCCESS|(common_)?metadata|(started|committed)_.*)|\\.DS_Store|\\..*\\.crc|.*\\"
+                    + StagedDirectory.SUFFIX);
 
     /** Returns the format of the lake table whose root the directory is: delta, hudi or iceberg. */
     Optional<String> lakeFormat(Path directory) throws IOException {
@@ -44,6 +51,27 @@ record Occupants(FileSystem files) {
             below = above;
         }
         return within(path, "is");
+    }
+
+    /** Returns a file at or below the path that {@code score} has not written. Its own lie beside a report. */
+    Optional<Path> notScores(Path path) throws IOException {
+        List<FileStatus> entries = list(path);
+        boolean isMarked =
+                entries.stream().anyMatch(entry -> entry.getPath().getName().equals("_quorum"));
+        for (FileStatus entry : entries) {
+            String name = entry.getPath().getName();
+            if (BESIDE_ROWS.matcher(name).matches()) {
+                continue;
+            }
+            Optional<Path> foreign = entry.isDirectory() && name.contains("=")
+                    ? notScores(entry.getPath())
+                    : Optional.of(entry.getPath())
+                            .filter(file -> !(isMarked && PART.matcher(name).matches()));
+            if (foreign.isPresent()) {
+                return foreign;
+            }
+        }
+        return Optional.empty();
     }
 
     /** Scores may be stored in a run's directory, under a name that the run does not use. */

@@ -2,6 +2,7 @@ package org.quorumsgd.score;
 
 import java.io.Serializable;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.SpecializedGetters;
 import org.apache.spark.sql.catalyst.util.ArrayData;
@@ -13,7 +14,11 @@ import org.apache.spark.sql.types.StructType;
 
 /** Finds the floating-point numbers among the columns that a PyTorch model writes, also inside arrays. */
 record PredictedNumbers(StructType written) implements Serializable {
+    /** Leaves out a row that has no prediction at all. */
     void count(InternalRow predicted, PredictionSums sums) {
+        if (IntStream.range(0, written.size()).allMatch(predicted::isNullAt)) {
+            return;
+        }
         DoubleStream.Builder numbers = DoubleStream.builder();
         for (int at = 0; at < written.size(); at++) {
             collect(predicted, at, written.fields()[at].dataType(), numbers);

@@ -23,6 +23,9 @@ record PredictionWarnings(PredictionSums scored, List<Level> heldOut, List<Strin
 
     private static final double RATIO_OF_A_CLASS = 3;
 
+    /** A few rows without an offset, or for which a {@code predict} returns None, are ordinary. */
+    private static final double MOST_MISSING = 0.25;
+
     Optional<String> notNumbers() {
         return scored.notNumbers() == 0
                 ? Optional.empty()
@@ -31,6 +34,14 @@ record PredictionWarnings(PredictionSums scored, List<Level> heldOut, List<Strin
                         "the prediction is NaN or infinite in %,d of %,d rows",
                         scored.notNumbers(),
                         scored.notNumbers() + scored.rows()));
+    }
+
+    /** @param rows all that were scored */
+    Optional<String> missing(long rows) {
+        long missing = rows - scored.rows() - scored.notNumbers();
+        return missing > MOST_MISSING * rows
+                ? Optional.of(String.format(Locale.ROOT, "%,d of %,d rows have no prediction", missing, rows))
+                : Optional.empty();
     }
 
     Optional<String> unusual() {

@@ -21,7 +21,7 @@ record PythonPass(Predictions predictions, @Nullable Counter counter) implements
     private static final int CALL_BYTES = 4 << 20;
     private static final int CALL_ROWS = 256;
 
-    record Counter(PartitionTallies tallies, PredictedClasses classes, PredictedNumbers numbers)
+    record Counter(PartitionTallies tallies, InputGaps gaps, PredictedClasses classes, PredictedNumbers numbers)
             implements Serializable {}
 
     @Override
@@ -91,7 +91,9 @@ record PythonPass(Predictions predictions, @Nullable Counter counter) implements
             }
             sources.get(next).show();
             if (pass.counter != null) {
-                pass.counter.classes.count(inputs.apply(read.get(next)), predicted.get(next), tally);
+                InternalRow given = inputs.apply(read.get(next));
+                pass.counter.gaps.count(given.getStruct(0, columns), tally);
+                pass.counter.classes.count(given, predicted.get(next), tally);
                 pass.counter.numbers.count(predicted.get(next), tally.predictions);
             }
             return result.apply(new JoinedRow(read.get(next), predicted.get(next++)));

@@ -89,6 +89,11 @@ public final class PythonScoring implements Scorer {
     }
 
     @Override
+    public List<String> inputs() {
+        return trained.model().layout().inputs();
+    }
+
+    @Override
     public Optional<TrainedModel> network() {
         return Optional.empty();
     }
@@ -106,14 +111,12 @@ public final class PythonScoring implements Scorer {
         Column input = trained.input(given.table(), Optional.empty());
         List<Column> inputs = new ArrayList<>(List.of(input));
         label(given).ifPresent(label -> inputs.addAll(label.columns()));
+        Predictions predictions = predictions(given.table(), trained, input, device, null);
         PythonPass.Counter counter = new PythonPass.Counter(
                 tallies,
+                new InputGaps(predictions.values(), trained.model().layout().inputs()),
                 PredictedClasses.of(trained.model()),
                 new PredictedNumbers(trained.model().predictions()));
-        return RowScoring.append(
-                given.table(),
-                inputs,
-                fields,
-                new PythonPass(predictions(given.table(), trained, input, device, null), counter));
+        return RowScoring.append(given.table(), inputs, fields, new PythonPass(predictions, counter));
     }
 }

@@ -15,7 +15,7 @@ import org.quorumsgd.files.TextFile;
 
 /** The file of {@code score --report}. */
 public record ReportFile(Path path, Configuration hadoop) {
-    /** @throws InvalidInputException if the report would replace or be mixed with the input, the scores, a run or a lake table, or would be lost */
+    /** @throws InvalidInputException if the report would replace or be mixed with the input, the scores, a run, a lake table or another file, or would be lost */
     public static ReportFile checked(
             String name, SparkSession session, Footprint input, Optional<ScoreDestination> scores) throws IOException {
         Configuration hadoop = session.sparkContext().hadoopConfiguration();
@@ -33,7 +33,10 @@ public record ReportFile(Path path, Configuration hadoop) {
                         .isPresent()) {
             problem = Optional.of("lies inside --to");
         } else if (problem.isEmpty() && !isReport(files, path)) {
-            problem = new Occupants(files).of(path);
+            boolean isTaken = files.exists(path) && files.getFileStatus(path).getLen() > 0;
+            problem = new Occupants(files)
+                    .of(path)
+                    .or(() -> isTaken ? Optional.of("exists and is no report of score") : Optional.empty());
         }
         if (problem.isPresent()) {
             throw InvalidInputException.of(

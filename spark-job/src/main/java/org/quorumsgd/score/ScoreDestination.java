@@ -103,17 +103,30 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
         }
     }
 
-    /** Executors that have joined since the first check may have written to their own disks. */
-    private record AfterSharedWrite(Output output, SparkSession session, Review review) implements Review {
+    /** Adds what depends on the destination to a review. */
+    private record InPlace(Output output, Existing existing, SparkSession session, Review review) implements Review {
         @Override
-        public boolean canReject() {
-            return review.canReject();
+        public String approve() throws IOException {
+            requireKept(output, session); // Executors that have joined since may have written to their own disks.
+            String report = review.approve();
+            if (existing != Existing.REFUSE && output.exists()) {
+                review.approveChange(existing);
+            }
+            return report;
         }
 
         @Override
-        public Optional<String> approve() throws IOException {
-            requireKept(output, session);
-            return review.approve();
+        public List<String> predicted() {
+            return review.predicted();
+        }
+    }
+
+    /** Checks that replacing a directory deletes nothing but scores. */
+    void checkReplaceable(Occupants occupants, Path directory) throws IOException {
+        Optional<Path> foreign = existing == Existing.OVERWRITE ? occupants.notScores(directory) : Optional.empty();
+        if (foreign.isPresent()) {
+            throw invalid("one that holds only earlier scores; --overwrite would delete "
+                    + Footprint.shown(foreign.get()) + ", which score has not written");
         }
     }
 
@@ -138,7 +151,7 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
         try {
             Output output =
                     checked(session, new Footprint(session.sparkContext().hadoopConfiguration()).addInput(rows));
-            output.write(rows, new AfterSharedWrite(output, session, review));
+            output.write(rows, new InPlace(output, existing, session, review));
         } catch (UnwrittenException e) {
             throw e;
         } catch (IOException e) {

@@ -1,28 +1,28 @@
 package org.quorumsgd.score;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import org.quorumsgd.score.ScoreDestination.Existing;
 
 /**
  * Reviews scored rows by their data report.
  *
- * @param data asked for once all rows have been computed
  * @param maxUnseen the largest share of unseen categories that a column may have; empty for any
+ * @param acceptsBrokenData whether existing rows are changed even if the new ones have {@linkplain DataReport#requireFitFor defects}
  * @param file where the report is written too, also if the rows are rejected
  */
 public record ScoreReview(
-        Supplier<DataReport> data, Optional<Double> maxUnseen, boolean failsOnWarnings, Optional<ReportFile> file)
+        ScoredTable scored,
+        TrainingValues training,
+        Optional<Double> maxUnseen,
+        boolean failsOnWarnings,
+        boolean acceptsBrokenData,
+        Optional<ReportFile> file)
         implements Review {
-    /** A report that cannot be written stops the rows too, so that a failed command has never added any. */
     @Override
-    public boolean canReject() {
-        return maxUnseen.isPresent() || failsOnWarnings || file.isPresent();
-    }
-
-    @Override
-    public Optional<String> approve() throws IOException {
-        DataReport report = data.get();
+    public String approve() throws IOException {
+        DataReport report = scored.report(training);
         String json = report.toJson();
         if (file.isPresent()) {
             file.get().write(json);
@@ -31,6 +31,18 @@ public record ScoreReview(
         if (failsOnWarnings) {
             report.requireNoWarnings();
         }
-        return Optional.of(json);
+        return json;
+    }
+
+    @Override
+    public void approveChange(Existing change) {
+        if (!acceptsBrokenData) {
+            scored.report(training).requireFitFor(change);
+        }
+    }
+
+    @Override
+    public List<String> predicted() {
+        return scored.predicted();
     }
 }

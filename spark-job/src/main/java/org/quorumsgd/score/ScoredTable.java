@@ -72,6 +72,11 @@ public final class ScoredTable {
         return rows;
     }
 
+    /** Returns the names of the model's columns. */
+    List<String> predicted() {
+        return scorer.fields().stream().map(StructField::name).toList();
+    }
+
     /** Returns the report of the rows, once all of them have been computed. */
     public DataReport report() {
         return report(TrainingValues.UNKNOWN);
@@ -79,7 +84,7 @@ public final class ScoredTable {
 
     /** Does the same, and also warns of columns that are empty more often than in training. */
     public DataReport report(TrainingValues training) {
-        return new DataReport(tallies.value(), scorer.network(), label, training);
+        return new DataReport(tallies.value(), scorer, label, training);
     }
 
     private static void check(RunRows.Rows given, List<String> kept, List<StructField> written) {

@@ -15,6 +15,11 @@ interface Scorer {
     /** Returns the model if it is a network in Java, whose task and preprocessing the report then knows. */
     Optional<TrainedModel> network();
 
+    /** Returns the columns whose {@linkplain Tally#gaps gaps} are counted by name. */
+    default List<String> inputs() {
+        return List.of();
+    }
+
     /** Returns the label of the rows if the predictions can be compared with it. */
     default Optional<RunRows.Label> label(RunRows.Rows given) {
         return given.label();

@@ -69,6 +69,16 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
         return functions.lit(partition.value()).cast(field(partition).dataType());
     }
 
+    /** Checks that {@code --overwrite} replaces scores, which have one of the model's columns. */
+    void checkReplaceable(List<String> predicted) {
+        if (to.existing() == ScoreDestination.Existing.OVERWRITE
+                && !predicted.isEmpty()
+                && predicted.stream().allMatch(name -> find(schema, name).isEmpty())) {
+            throw to.invalid("a table of earlier scores; it has no column " + String.join(" or ", predicted)
+                    + ", so --overwrite would delete other rows");
+        }
+    }
+
     /** Whether the table has the rows' columns and no others, in types that lose nothing. */
     boolean isShapedLike(Dataset<Row> rows) {
         return rows.schema().size() == schema.size()

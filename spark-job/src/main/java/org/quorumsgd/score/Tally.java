@@ -36,6 +36,9 @@ final class Tally implements Serializable {
     /** By the index of a column of single values, unless the table is too wide to have a profile. */
     final Map<Integer, ValueCounts> values = new HashMap<>();
 
+    /** The rows without a value, by the name of a column that a PyTorch model reads. */
+    final Map<String, Long> gaps = new TreeMap<>();
+
     EvaluationSums sums = EvaluationSums.ZERO;
     long rows;
     long rowsWithUnseenLabel;
@@ -62,6 +65,7 @@ final class Tally implements Serializable {
         predictions.add(other.predictions);
         other.values.forEach((column, counts) ->
                 values.computeIfAbsent(column, absent -> new ValueCounts()).add(counts));
+        other.gaps.forEach((column, count) -> gaps.merge(column, count, Long::sum));
         rowsWithoutWeight += other.rowsWithoutWeight;
         other.unseenLabels.forEach(this::name);
         sums = sums.plus(other.sums);

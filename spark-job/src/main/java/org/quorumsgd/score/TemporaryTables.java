@@ -19,7 +19,6 @@ final class TemporaryTables {
     private final TableIdentifier table;
     private final String prefix;
     private final TableIdentifier own;
-    private boolean kept;
 
     TemporaryTables(ScoreDestination to, SparkSession session, TableIdentifier table) {
         this.session = session;
@@ -59,17 +58,10 @@ final class TemporaryTables {
         catalog().dropTable(dropped, true, false);
     }
 
-    /** Spares this process's table from the clean-up, because it has the only rows that are left. */
-    void keep() {
-        kept = true;
-    }
-
     /** Drops this process's table and does the rest of a clean-up. Its failure is only logged, since the next one repeats it. */
     void cleanUp(Closeable rest) {
         try (rest) {
-            if (!kept) {
-                drop(own);
-            }
+            drop(own);
         } catch (Exception e) { // Spark throws checked exceptions that it does not declare
             LoggerFactory.getLogger(TemporaryTables.class)
                     .warn(

@@ -4,7 +4,9 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -64,23 +66,57 @@ record ValueWarnings(Tally tally, TrainingValues training) {
         return warnings;
     }
 
+    /**
+     * Describes the columns whose loss spoils the predictions. Columns that stand in for each other are each unimportant, so all count
+     * if half of them are lost, or if none is known to matter.
+     */
+    List<String> lost(Preprocessing preprocessing) {
+        List<Column> columns = preprocessing.columns();
+        Map<Column, String> lost = new LinkedHashMap<>();
+        for (int i = 0; i < columns.size(); i++) {
+            Column column = columns.get(i);
+            if (!training.exempt().contains(column.name())) {
+                emptied(column, tally.count(i, Column.Status.MISSING)).ifPresent(text -> lost.put(column, text));
+            }
+        }
+        if (2 * lost.size() < columns.size() && columns.stream().anyMatch(this::isImportant)) {
+            lost.keySet().removeIf(column -> !isImportant(column));
+        }
+        return List.copyOf(lost.values());
+    }
+
     private Optional<String> empty(Column column, long missing) {
-        double before = training.missing().getOrDefault(column.name(), 1.0);
-        double share = (double) missing / tally.rows;
         if (missing > 0 && column.transform() instanceof Transform.Offset && training.checksPredictions()) {
             return Optional.of("column " + column.name() + " is missing in " + Digits.count(missing, "row")
                     + ", for which there is no prediction");
         }
+        return emptied(column, missing).filter(text -> tally.rows >= FEWEST_ROWS);
+    }
+
+    private Optional<String> emptied(Column column, long missing) {
+        double before = training.missing().getOrDefault(column.name(), 1.0);
+        double share = (double) missing / tally.rows;
         double usual = Math.max(
                 before,
                 training.heldOut(column).map(HeldOutProfile.Values::missing).orElse(0.0));
         boolean isEmptied = missing == tally.rows && Math.pow(usual, (double) tally.rows) < CHANCE;
         double rise = usual > 0 && !isImportant(column) ? RISE_IF_UNIMPORTANT : RISE;
-        return tally.rows >= FEWEST_ROWS && usual <= MOSTLY && (isEmptied || share > usual + rise + margin(tally.rows))
+        return usual <= MOSTLY && (isEmptied || share > usual + rise + margin(tally.rows))
                 ? Optional.of("column " + column.name() + " is missing in " + DataReport.percent(share)
                         + " of the rows, but in training "
                         + (before == 0 ? "it had no gaps" : "in at most " + DataReport.percent(before)))
                 : Optional.empty();
+    }
+
+    /** Does the same as {@link #lost} for the inputs of a PyTorch model, of whose training values nothing is known. */
+    List<String> lost(List<String> inputs) {
+        List<String> lost = inputs.stream()
+                .filter(name -> tally.gaps.getOrDefault(name, -1L) == tally.rows)
+                .toList();
+        return lost.stream()
+                .filter(name -> tally.rows >= FEWEST_ROWS || lost.size() == inputs.size())
+                .map(name -> "column " + name + ", which the model reads, is missing in all rows")
+                .toList();
     }
 
     private boolean isImportant(Column column) {

@@ -34,7 +34,8 @@ final class KilledScoreIT {
     void theOldOrTheNewRowsRemain(String options) throws IOException {
         Path scores = directory.resolve("out/scores.csv");
         Path target = Files.createDirectories(options.contains("night") ? scores.resolve("night=1") : scores);
-        Files.writeString(target.resolve("part-old.csv"), "id\nold\n");
+        Files.writeString(target.resolve("part-0-old.csv"), "id\nold\n");
+        Files.createDirectory(target.resolve("_quorum"));
         Files.write(
                 directory.resolve("rows.csv"),
                 Stream.concat(

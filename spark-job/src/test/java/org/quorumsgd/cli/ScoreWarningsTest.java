@@ -15,6 +15,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
+import org.apache.commons.lang3.ArrayUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -194,6 +195,49 @@ final class ScoreWarningsTest {
         assertThat(empty.exitCode()).as("%s", empty).isEqualTo(2);
         assertThat(empty.err()).singleElement().asString().contains("no rows to score");
         assertThat(files(scores)).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--overwrite", "--overwrite --partition=night=1", "--append"})
+    void aBrokenExportLeavesTheExistingScoresUnlessItIsAccepted(String mode) throws IOException {
+        Path run = runs.resolve("timed");
+        Path scores = directory.resolve("scores");
+        String[] options = ("--to=" + scores + " " + mode).split(" ");
+        assertThat(score(run, newOrders(50, Map.of("weight", i -> "")), options).exitCode())
+                .isZero();
+        assertThat(score(run, newOrders(50, Map.of("weight", i -> "")), options).exitCode())
+                .as("the model hardly uses this column")
+                .isZero();
+        Map<Path, Long> before = files(scores);
+
+        for (int rows : new int[] {3, 300}) {
+            InProcess spoilt = score(run, newOrders(rows, Map.of("price", i -> "")), options);
+            assertThat(spoilt.exitCode()).as("%s", spoilt).isEqualTo(2);
+            assertThat(spoilt.err())
+                    .containsExactly("Invalid data: " + EMPTY_PRICE
+                            + " (expected usable scores, or --accept-broken-data; the existing rows are unchanged)");
+        }
+        assertThat(files(scores)).isEqualTo(before);
+
+        InProcess empty = score(run, newOrders(0, Map.of()), options);
+        assertThat(empty.exitCode()).as("%s", empty).isEqualTo(mode.equals("--append") ? 0 : 2);
+        assertThat(files(scores)).containsKeys(before.keySet().toArray(Path[]::new));
+
+        String[] accepting = ArrayUtils.add(options, "--accept-broken-data");
+        assertThat(score(run, newOrders(30, Map.of("price", i -> "")), accepting)
+                        .exitCode())
+                .isZero();
+        assertThat(files(scores).keySet()).isNotEqualTo(before.keySet());
+    }
+
+    @Test
+    void theReportReplacesNoOtherFile() throws IOException {
+        Path own = Files.writeString(directory.resolve("report.json"), "mine");
+
+        assertThat(score(runs.resolve("table"), later(Map.of())).err())
+                .containsExactly("Invalid --report: " + own
+                        + " (expected a separate file; it exists and is no report of score)");
+        assertThat(own).hasContent("mine");
     }
 
     private Path newOrders(int rows, Map<String, IntFunction<Object>> changed) throws IOException {

@@ -87,4 +87,9 @@ final class DeltaDestinationTest {
                     .containsExactly("1", "2");
         }
     }
+
+    @Test
+    void rowsThatWouldSpoilATableAreAskedAboutOnlyWhereItHasRows() {
+        Destinations.requireOldRowsToBeGuarded(spark, "default.guarded", "delta");
+    }
 }

@@ -50,6 +50,18 @@ final class PredictedNumbersTest {
                 .isEqualTo(warns);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, false", "3, true"})
+    void moreThanAQuarterOfTheRowsWithoutAPredictionAreTooMany(int missing, boolean isDefect) {
+        PredictedNumbers numbers = new PredictedNumbers(StructType.fromDDL("prediction string"));
+        PredictionSums sums = new PredictionSums();
+        for (int row = 0; row < 8; row++) {
+            numbers.count(new GenericInternalRow(new Object[] {row < missing ? null : UTF8String.EMPTY_UTF8}), sums);
+        }
+        assertThat(new PredictionWarnings(sums, List.of(), List.of()).missing(8).isPresent())
+                .isEqualTo(isDefect);
+    }
+
     @Test
     void equalScoresAndNanAreNamed() {
         assertThat(warnings(row -> new float[] {-2, row % 2 == 0 ? 1 : Math.nextUp(1f)}))

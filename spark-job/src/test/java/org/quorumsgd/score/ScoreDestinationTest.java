@@ -2,7 +2,6 @@ package org.quorumsgd.score;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.quorumsgd.score.Destinations.failing;
 import static org.quorumsgd.score.Destinations.lines;
 import static org.quorumsgd.score.Destinations.to;
@@ -18,14 +17,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogWithListener;
 import org.junit.jupiter.api.AfterAll;
@@ -102,16 +98,8 @@ final class ScoreDestinationTest {
     void rowsThatTheReviewRejectsLeaveATableAsItWas(String table, String columns, String partition) {
         to(table, REFUSE, partition).write(row(1));
         List<String> before = lines(spark.table(table));
-        Review rejecting = new Review() {
-            @Override
-            public boolean canReject() {
-                return true;
-            }
-
-            @Override
-            public Optional<String> approve() {
-                throw InvalidInputException.of("rejected");
-            }
+        Review rejecting = () -> {
+            throw InvalidInputException.of("rejected");
         };
 
         assertThatThrownBy(() -> to(table, OVERWRITE, partition).write(spark.sql("select " + columns), rejecting))
@@ -152,20 +140,11 @@ final class ScoreDestinationTest {
     }
 
     @Test
-    void aCatalogThatCannotRenameGetsItsTablesAllTheSame() throws ReflectiveOperationException {
+    void aCatalogThatCannotRenameGetsNewTablesAndNeverDropsAnOldOne() throws ReflectiveOperationException {
         ExternalCatalogWithListener shared = spark.sharedState().externalCatalog();
         ExternalCatalog real = shared.unwrapped();
         AtomicInteger refused = new AtomicInteger();
-        AtomicBoolean full = new AtomicBoolean();
         ExternalCatalog likeGlue = new ExternalCatalogWithListener(real) {
-            @Override
-            public void createTable(CatalogTable table, boolean ignoreIfExists) {
-                if (full.get() && table.identifier().table().equals("glued")) {
-                    throw new IllegalStateException("too many tables");
-                }
-                super.createTable(table, ignoreIfExists);
-            }
-
             @Override
             public void renameTable(String database, String oldName, String newName) {
                 refused.incrementAndGet();
@@ -177,31 +156,22 @@ final class ScoreDestinationTest {
         delegate.set(shared, likeGlue);
         try {
             to("default.glued", REFUSE, "").write(row(1));
-            assertThatThrownBy(() ->
-                    to("default.glued", OVERWRITE, "").write(failing(spark).selectExpr("id", "1 more")));
+            assertThatThrownBy(() -> to("default.glued", OVERWRITE, "")
+                            .write(failing(spark).selectExpr("id", "1 more")))
+                    .isInstanceOf(InvalidInputException.class)
+                    .hasMessageContaining("this catalog cannot rename tables");
             assertThat(lines(spark.table("default.glued"))).containsExactly("1");
-            to("default.glued", OVERWRITE, "").write(spark.sql("select 3 id, 'other' columns"));
+            to("default.glued", OVERWRITE, "").write(row(3));
             to("default.days", REFUSE, "night=1").write(row(1));
             to("default.days", REFUSE, "night=2").write(row(2));
 
             assertThat(refused).hasValue(3);
-            assertThat(lines(spark.table("default.glued"))).containsExactly("3 other");
+            assertThat(lines(spark.table("default.glued"))).containsExactly("3");
             assertThat(lines(spark.table("default.days"))).containsExactly("1 1", "2 2");
             assertThat(lines(spark.read().parquet(warehouse.resolve("days").toString())))
                     .containsExactly("1 1", "2 2");
             assertThat(spark.catalog().listTables().collectAsList())
                     .noneMatch(table -> table.name().matches("(glued|days)__.*"));
-
-            full.set(true);
-            Throwable failure =
-                    catchThrowable(() -> to("default.glued", OVERWRITE, "").write(row(4)));
-            String kept =
-                    spark.sql("show tables in default like 'glued__*'").head().getString(1);
-            assertThat(failure).hasMessageContainingAll(kept, "too many tables");
-            assertThat(lines(spark.table("default." + kept))).containsExactly("4");
-            full.set(false);
-            to("default.glued", OVERWRITE, "").write(row(5));
-            assertThat(spark.catalog().tableExists("default." + kept)).isFalse();
         } finally {
             delegate.set(shared, real);
         }
@@ -223,6 +193,36 @@ final class ScoreDestinationTest {
         assertThat(lines(spark.read().parquet(scores.toString()))).containsExactly("1", "2");
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("scores", "latest");
         assertRejected(to(scores, OVERWRITE, "night=1"), input(), "which is not partitioned");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"notes.txt", ".git/config", "night=1/_notes", "night=2/part-00000.parquet", "older/part-00000.parquet"})
+    void overwritingDeletesNoFileThatScoreHasNotWritten(String name) throws IOException {
+        Path scores = directory.resolve("scores");
+        to(scores, REFUSE, "night=1").write(row(1));
+        Path own = scores.resolve(name);
+        Files.createDirectories(own.getParent());
+        Files.writeString(own, "mine");
+
+        assertRejected(to(scores, OVERWRITE, ""), input(), "which score has not written");
+        assertRejected(to(own, OVERWRITE, ""), input(), "--overwrite would delete " + own);
+        assertThat(own).hasContent("mine");
+    }
+
+    @Test
+    void aFileThatArrivesWhileTheRowsAreComputedIsKeptToo() {
+        Path scores = directory.resolve("scores");
+        to(scores, REFUSE, "").write(row(1));
+        Review slow =
+                () -> Files.writeString(scores.resolve("late.txt"), "mine").toString();
+
+        assertThatThrownBy(() -> to(scores, OVERWRITE, "").write(row(2), slow)).hasMessageContaining("late.txt");
+        assertThat(scores.resolve("late.txt")).hasContent("mine");
+    }
+
+    @Test
+    void rowsThatWouldSpoilATableAreAskedAboutOnlyWhereItHasRows() {
+        Destinations.requireOldRowsToBeGuarded(spark, "default.guarded", "parquet");
     }
 
     @Test
@@ -352,17 +352,9 @@ final class ScoreDestinationTest {
     }
 
     private static Review haltingAfter(int steps) {
-        return new Review() {
-            @Override
-            public boolean canReject() {
-                return false;
-            }
-
-            @Override
-            public Optional<String> approve() {
-                HaltingFileSystem.failAfter(steps, true);
-                return Optional.empty();
-            }
+        return () -> {
+            HaltingFileSystem.failAfter(steps, true);
+            return "{}";
         };
     }
 }

@@ -7,12 +7,20 @@ import java.util.regex.Pattern;
  * for a formula and runs it. An apostrophe before it makes it text there; {@link #read} takes it away again. Numbers stay as
  * they are.
  */
-final class SpreadsheetText {
-    private static final Pattern NUMBER = Pattern.compile("[+-]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d+)?");
+public final class SpreadsheetText {
+    /** As any country writes them, and a bare sign, which stands for no value. */
+    private static final Pattern NUMBER = Pattern.compile(
+            "[+-](?:(?:[.,]*+\\d|[\\h'’]\\d{3})++[.,]?(?:e[+-]?\\d+)?%?|inf(?:inity)?)?", Pattern.CASE_INSENSITIVE);
+
     /** With the apostrophes that such a text has itself, so that each text comes back. */
     private static final Pattern FORMULA = Pattern.compile("'*[=+@\\t\\r-].*", Pattern.DOTALL);
 
     private SpreadsheetText() {}
+
+    /** Changes only what a spreadsheet would run, for text that Quorum does not read back. */
+    public static String inert(String text) {
+        return text.startsWith("'") ? text : written(text);
+    }
 
     static String written(String text) {
         return FORMULA.matcher(text).matches() && !NUMBER.matcher(text).matches() ? "'" + text : text;

@@ -98,7 +98,7 @@ final class CatalogOutput implements Output {
         String provider =
                 table.table().provider().isDefined() ? table.table().provider().get() : to.format();
         columns.checkReplaceable(review.predicted());
-        Dataset<Row> rows = Formats.writable(given, provider);
+        Dataset<Row> rows = Formats.writable(given, provider, columns.partitionColumns());
         temporary.dropAll();
         for (FileStatus left : new Occupants(files(root)).list(container())) {
             discard(left.getPath());

@@ -177,7 +177,9 @@ final class DirectoryOutput implements Output {
     private DataFrameWriter<Row> writer(Dataset<Row> rows) {
         return target.equals(root)
                 ? to.writerOfNewTable(rows, to.format())
-                : Formats.writer(rows.drop(to.partition().orElseThrow().column()), to.format());
+                : Formats.writer(
+                        Formats.writable(rows.drop(to.partition().orElseThrow().column()), to.format(), List.of()),
+                        to.format());
     }
 
     /** Marks the root of a partition as Spark does, or removes it if it was created in vain. Neither decides the outcome. */

@@ -68,7 +68,7 @@ record NewTableOutput(ScoreDestination to, SparkSession session, TableIdentifier
                 requireRenaming(temporary);
             }
             new TableColumns(to, session, temporary.definition().schema(), List.of())
-                    .align(Formats.writable(rows, format))
+                    .align(Formats.writable(rows, format, List.of()))
                     .write()
                     .insertInto(staging);
             review.approve();

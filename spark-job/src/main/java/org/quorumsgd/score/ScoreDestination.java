@@ -160,7 +160,8 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
     }
 
     /** Returns the writer of a table that does not exist yet, whose partition column is text. */
-    DataFrameWriter<Row> writerOfNewTable(Dataset<Row> rows, String tableFormat) {
+    DataFrameWriter<Row> writerOfNewTable(Dataset<Row> given, String tableFormat) {
+        Dataset<Row> rows = Formats.writable(given, tableFormat, List.of());
         return partition
                 .map(part -> Formats.writer(rows.withColumn(part.column(), functions.lit(part.value())), tableFormat)
                         .partitionBy(part.column()))

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
@@ -225,6 +227,36 @@ final class ScoreDestinationTest {
         Destinations.requireOldRowsToBeGuarded(spark, "default.guarded", "parquet");
     }
 
+    @ParameterizedTest
+    @CsvSource({"./scores.csv, ''", "./scores.tsv, zone=-05+00", "default.sheet, ''", "default.sheets, zone=-05+00"})
+    void textThatASpreadsheetWouldRunStaysTextInCsvAlone(String name, String partition) {
+        List<String> run = List.of("=1+1", "+A1", "-2+3", "@SUM(A1)", "\t=1", "=\"a,b\"");
+        List<String> exact = List.of("-5", "+1e-3", "-1,5", "-", "007", "a=b", "'=x", "");
+        Dataset<Row> rows = spark.createDataset(
+                        Stream.concat(run.stream(), exact.stream()).toList(), Encoders.STRING())
+                .selectExpr("value `=name`", "-0.5d number");
+        String place = name.replace("./", directory + "/");
+        ScoreDestination csv = new ScoreDestination(
+                new Table(place),
+                "csv",
+                OVERWRITE,
+                to(place, OVERWRITE, partition).partition());
+
+        csv.write(rows);
+        csv.write(rows);
+        to(directory.resolve("other"), REFUSE, "").write(rows);
+
+        String files = name.equals(place) ? warehouse + "/" + name.substring("default.".length()) : place;
+        Dataset<Row> read =
+                spark.read().option("header", true).option("escape", "\"").csv(files);
+        assertThat(read.columns()).startsWith("'=name", "number");
+        assertThat(lines(read.na().fill("")))
+                .containsExactlyInAnyOrderElementsOf(Stream.concat(run.stream().map(text -> "'" + text), exact.stream())
+                        .map(text -> text + " -0.5" + partition.replace("zone=", " "))
+                        .toList());
+        assertThat(lines(spark.read().parquet(directory + "/other"))).isEqualTo(lines(rows));
+    }
+
     @Test
     void addedRowsTakeTheTypesOfADirectoryOrAreRejected() {
         Path scores = directory.resolve("scores");
@@ -346,7 +378,7 @@ final class ScoreDestinationTest {
         }
         assertThat(outcomes).containsExactlyInAnyOrder(false, true);
         assertThat(lines(spark.read().parquet(location.toString()))).isEqualTo(lines(spark.table(table)));
-        try (java.util.stream.Stream<Path> all = Files.walk(directory)) {
+        try (Stream<Path> all = Files.walk(directory)) {
             assertThat(all).noneMatch(file -> file.toString().contains(".staging"));
         }
     }

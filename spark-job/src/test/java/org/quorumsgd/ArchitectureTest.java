@@ -134,6 +134,8 @@ final class ArchitectureTest {
                     "..quorumsgd.cli..",
                     "..quorumsgd.ml..",
                     "..quorumsgd.dl4j.spark..")
+            .and() // These only decide who writes.
+            .haveNameNotMatching(".*\\.files\\.(WriterLock|Holder|GrowingTable)")
             .should()
             .callMethod(System.class, "nanoTime")
             .orShould()

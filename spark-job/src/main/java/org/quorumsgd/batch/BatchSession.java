@@ -2,7 +2,6 @@ package org.quorumsgd.batch;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +15,6 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.BatchDirectory;
-import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
@@ -57,41 +55,41 @@ public final class BatchSession {
     }
 
     /** @param problems those of the options, which are reported with all others */
-    public BatchNotification.End run(Problems problems, Instant start) throws IOException, InterruptedException {
-        prepare(problems);
-        BatchPlan plan = BatchPlan.of(request, retraining, planner, problems, console);
+    public BatchNotification.End run(Problems problems) throws IOException, InterruptedException {
         // All nights of a batch have one lock, other batches one each.
         String locked = request.night().isPresent() ? RunIds.safe(request.name()) : request.id();
-        try (BatchLock lock = BatchLock.take(hadoop, request.output(), locked, start)) {
-            ExitCode exitCode = doWhatIsMissing(plan);
-            List<String> changes = request.night()
-                    .map(night -> NightsWriter.tryWrite(hadoop, request.output(), locked, night, console))
-                    .orElse(List.of());
-            List<String> warnings = new ArrayList<>(
-                    retraining.isPresent()
-                            ? Registration.ofLastGood(retraining.get().publish(console))
-                            : Registration.ofExperiments(plan.runs().values()));
-            if (retraining.isPresent()) {
-                Registration.staleAlias(retraining.get()).ifPresent(warnings::add);
-            }
-            Optional<LastNight> nights = request.nights(hadoop);
-            if (nights.isPresent()) {
-                warnings.addAll(new LastGoodNames(nights.get())
-                        .stale(report.results().stream()
-                                .filter(result -> !result.is(RunStatus.STOPPED))
-                                .map(result -> result.run().label())
-                                .toList()));
-            }
-            warnings.forEach(warning -> console.println(Notice.warning(warning)));
-            comparison.map(Comparison::warnings).ifPresent(warnings::addAll);
-            return new BatchNotification.End(
-                    exitCode, report.counts(), comparison, changes, report.failures(), warnings);
+        prepare(problems, locked);
+        BatchPlan plan = BatchPlan.of(request, retraining, planner, problems, console);
+        ExitCode exitCode = doWhatIsMissing(plan);
+        List<String> changes = request.night()
+                .map(night -> NightsWriter.tryWrite(hadoop, request.output(), locked, night, console))
+                .orElse(List.of());
+        List<String> warnings = new ArrayList<>(
+                retraining.isPresent()
+                        ? Registration.ofLastGood(retraining.get().publish(console))
+                        : Registration.ofExperiments(plan.runs().values()));
+        if (retraining.isPresent()) {
+            Registration.staleAlias(retraining.get()).ifPresent(warnings::add);
         }
+        Optional<LastNight> nights = request.nights(hadoop);
+        if (nights.isPresent()) {
+            warnings.addAll(new LastGoodNames(nights.get())
+                    .stale(report.results().stream()
+                            .filter(result -> !result.is(RunStatus.STOPPED))
+                            .map(result -> result.run().label())
+                            .toList()));
+        }
+        warnings.forEach(warning -> console.println(Notice.warning(warning)));
+        comparison.map(Comparison::warnings).ifPresent(warnings::addAll);
+        return new BatchNotification.End(exitCode, report.counts(), comparison, changes, report.failures(), warnings);
     }
 
-    /** Checks the directory, and sets aside what an earlier attempt at this night could not deliver. */
-    private void prepare(Problems problems) throws IOException {
+    /** Checks and locks the directory, and sets aside what an earlier attempt at this night could not deliver. */
+    private void prepare(Problems problems, String locked) throws IOException {
         retraining = request.check(hadoop, problems);
+        if (request.resumes() && problems.isEmpty()) {
+            application.lock(locked);
+        }
         if (retraining.isPresent()) {
             retraining.get().setAsideUndelivered(console);
         }
@@ -150,7 +148,7 @@ public final class BatchSession {
         console.println("Batch directory " + directory.path());
         RunLauncher.tab(context).ifPresent(console::println);
         if (!context.isLocal()) {
-            context.setCheckpointDir(directory.lineage().toString());
+            context.setCheckpointDir(launcher.scratch() + "/lineage");
         }
         BatchCommands commands = request.commands().apply(context.master());
         directory.files().write(BatchCommands.FILE, out -> out.write(commands.toJson()));
@@ -210,7 +208,6 @@ public final class BatchSession {
         directory.write(report.schema(), report.rows());
         directory.writeParquet(
                 report.schema(), request.night().map(night -> BatchDirectory.cells(request.name(), night)));
-        directory.clearLineage();
         comparison = ReportWriter.tryWrite(directory.files()).map(written -> ((ComparisonReport) written).comparison());
     }
 }

@@ -16,13 +16,11 @@ import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.gate.Gate;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.report.ShellText;
-import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.session.RunLauncher;
 
@@ -64,17 +62,12 @@ public final class Retraining {
     public void setAsideUndelivered(PrintStream console) throws IOException {
         for (String label : labels) {
             if (startsAgain(label)) {
-                try (BatchLock lock =
-                        BatchLock.take(nights.hadoop(), nights.output(), RunIds.safe(nights.batch()), Instant.now())) {
-                    if (startsAgain(label)) { // whoever had the lock may just have delivered it
-                        HeldRun run = nights.held(label);
-                        if (nights.isPremature(label)) {
-                            run.hold();
-                            nights.publish(label, console);
-                        }
-                        console.println(label + " starts again; its earlier files are now in " + run.setAside());
-                    }
+                HeldRun run = nights.held(label);
+                if (nights.isPremature(label)) {
+                    run.hold();
+                    nights.publish(label, console);
                 }
+                console.println(label + " starts again; its earlier files are now in " + run.setAside());
             }
         }
     }

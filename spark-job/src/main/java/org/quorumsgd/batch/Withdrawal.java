@@ -2,7 +2,6 @@ package org.quorumsgd.batch;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,12 +12,12 @@ import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.files.BatchDirectory;
-import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.LastGoodLink;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.nights.Nights;
 import org.quorumsgd.report.BatchRun;
 import org.quorumsgd.report.Directory;
@@ -83,7 +82,8 @@ public final class Withdrawal {
     /** Withdraws the runs, and returns whether MLflow's registry, if the environment names one, has followed. */
     public boolean run(PrintStream console) throws IOException {
         boolean isComplete = true;
-        try (BatchLock lock = BatchLock.take(nights.hadoop(), nights.output(), nights.batch(), Instant.now())) {
+        try (WriterLock lock = WriterLock.take(
+                nights.hadoop(), nights.output(), nights.batch(), RunIds.ofNight(nights.batch(), nights.tonight()))) {
             for (String label : labels) {
                 HeldRun run = nights.held(label);
                 run.withdraw();

@@ -41,7 +41,7 @@ final class BatchCommand implements Callable<Integer> {
             directory = new org.apache.hadoop.fs.Path(output, id).toString();
             try (SparkApplication application = SparkApplication.ofTraining(id, RunLauncher.hadoop(), output)) {
                 end = new BatchSession(execution.request(options, batch, id), application, System.out)
-                        .run(execution.problems(options), start);
+                        .run(execution.problems(options));
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
             BatchNotification.End failed = new BatchNotification.End(

@@ -20,6 +20,7 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Platform;
 import org.quorumsgd.driver.Versions;
 import org.quorumsgd.driver.YarnDriver;
+import org.quorumsgd.files.SupersededException;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.python.PythonException;
 import org.quorumsgd.reading.TaskErrors;
@@ -155,8 +156,8 @@ public final class Quorum {
                             : line)
                     .toList();
         }
-        if (exception instanceof UnwrittenException unwritten) {
-            return List.of(Secrets.masked(String.valueOf(unwritten.getMessage())));
+        if (exception instanceof UnwrittenException || exception instanceof SupersededException) {
+            return List.of(Secrets.masked(String.valueOf(exception.getMessage())));
         }
         Optional<Throwable> python = PythonException.behind(exception);
         if (python.isPresent()) {

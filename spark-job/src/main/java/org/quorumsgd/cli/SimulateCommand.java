@@ -49,14 +49,17 @@ final class SimulateCommand implements Callable<Integer> {
         Request request = Request.of(configuration, options.output(configuration), options.id(configuration, start));
         Problems problems = new Problems();
         options.check(problems);
-        PlannedSimulation plan =
-                PlannedSimulation.of(options.resume() ? request.resuming() : request, RunLauncher.hadoop(), problems);
-        if (plan.is(RunStatus.DONE)) {
-            console.println("Run " + request.id() + " is done; nothing to resume");
-            return ExitCode.DONE;
-        }
-        try (SparkApplication application =
-                SparkApplication.ofTraining(request.id(), plan.hadoop(), request.output())) {
+        org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
+        try (SparkApplication application = SparkApplication.ofTraining(request.id(), hadoop, request.output())) {
+            if (options.resume()) {
+                application.lock(request.id());
+            }
+            PlannedSimulation plan =
+                    PlannedSimulation.of(options.resume() ? request.resuming() : request, hadoop, problems);
+            if (plan.is(RunStatus.DONE)) {
+                console.println("Run " + request.id() + " is done; nothing to resume");
+                return ExitCode.DONE;
+            }
             application.checkOutput(List.of());
             plan.announcements().forEach(console::println);
             return application.train(

@@ -92,6 +92,9 @@ final class TrainCommand implements Callable<Integer> {
         }
         try (SparkApplication application = SparkApplication.ofTraining(id, hadoop, output);
                 SharedSurveys surveys = new SharedSurveys()) {
+            if (runOptions.resume()) {
+                application.lock(id);
+            }
             Planner planner = application.planner(RunConsole.talking(console));
             Problems problems = new Problems();
             runOptions.check(problems);

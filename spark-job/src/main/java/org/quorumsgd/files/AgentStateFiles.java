@@ -33,7 +33,12 @@ public final class AgentStateFiles {
         for (Map.Entry<String, Vector> vector : vectors(state).entrySet()) {
             hashes.put(
                     vector.getKey(),
-                    VectorFile.write(fileSystem, new Path(path, vector.getKey()), vector.getValue(), progressed));
+                    VectorFile.write(
+                            fileSystem,
+                            new Path(path, vector.getKey()),
+                            Fence.of(hadoop),
+                            vector.getValue(),
+                            progressed));
         }
         return hashes;
     }

@@ -4,6 +4,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.StandardCopyOption;
 import java.util.Set;
@@ -11,10 +12,13 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FSError;
 import org.apache.hadoop.fs.FileContext;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
+import org.apache.hadoop.security.AccessControlException;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a whole file, so that a reader finds the old or the new content and never a part. On local disks and HDFS it is written
@@ -40,8 +44,8 @@ final class AtomicFile {
         void write(FileSystem fileSystem, Path beside) throws IOException;
     }
 
-    static void write(FileSystem fileSystem, Path file, RunDirectory.Content content) throws IOException {
-        replace(fileSystem, file, (files, beside) -> {
+    static void write(FileSystem fileSystem, Path file, Fence fence, RunDirectory.Content content) throws IOException {
+        replace(fileSystem, file, fence, (files, beside) -> {
             try (OutputStream out = files.create(beside, true)) {
                 content.writeTo(out);
             }
@@ -49,16 +53,18 @@ final class AtomicFile {
     }
 
     /** Two that write the same file do not meet: each writes under a name of its own, and under a new one when it tries again. */
-    static void replace(FileSystem fileSystem, Path file, Beside content) throws IOException {
-        if (isObjectStore(fileSystem)) {
-            Attempts.at(file.toString(), () -> put(fileSystem, file, content));
-            return;
-        }
+    static void replace(FileSystem fileSystem, Path file, Fence fence, Beside content) throws IOException {
         Attempts.at(file.toString(), () -> {
-            Path beside = new Path(file.getParent(), "." + file.getName() + "." + UUID.randomUUID() + ".tmp");
+            fence.check(fileSystem);
+            if (isObjectStore(fileSystem)) {
+                put(fileSystem, file, fence, content);
+                return;
+            }
+            Path beside = beside(file);
             try {
                 content.write(fileSystem, beside);
                 Durable.sync(fileSystem, beside);
+                fence.check(fileSystem);
                 if (isAzure(fileSystem)) {
                     overwrite(fileSystem, beside, file);
                 } else {
@@ -70,6 +76,29 @@ final class AtomicFile {
                 throw e;
             }
         });
+    }
+
+    static Path beside(Path file) {
+        return new Path(file.getParent(), "." + file.getName() + "." + UUID.randomUUID() + ".tmp");
+    }
+
+    /** Makes all writes fail that have begun anywhere in a directory, and removes what killed ones have left. */
+    static void abortAll(FileSystem fileSystem, Path directory) throws IOException {
+        if (isObjectStore(fileSystem)) {
+            ObjectUpload.abortAll(fileSystem, directory);
+            return;
+        }
+        try {
+            for (FileStatus inside : fileSystem.listStatus(directory)) {
+                if (inside.isDirectory()) {
+                    abortAll(fileSystem, inside.getPath());
+                } else if (isUnfinished(inside.getPath().getName())) {
+                    Unneeded.delete(fileSystem, inside.getPath());
+                }
+            }
+        } catch (FileNotFoundException | AccessDeniedException | AccessControlException e) {
+            LoggerFactory.getLogger(AtomicFile.class).debug("No write has begun in {}", directory, e);
+        }
     }
 
     /** Opens the newest complete content of a file that is written by this class. */
@@ -119,14 +148,15 @@ final class AtomicFile {
         azure.delete(copy, false);
     }
 
-    private static void put(FileSystem store, Path file, Beside content) throws IOException {
+    private static void put(FileSystem store, Path file, Fence fence, Beside content) throws IOException {
         FileSystem disk = PlainFileSystem.of(new Path("file:///"), store.getConf());
-        Path complete = new Path(Files.createTempFile("quorum", null).toUri());
+        java.nio.file.Path own =
+                Files.createTempDirectory("quorum"); // Hadoop lets others read the files that it makes.
         try {
-            content.write(disk, complete);
-            store.copyFromLocalFile(false, true, complete, file);
+            content.write(disk, new Path(own.resolve("content").toUri()));
+            ObjectUpload.put(store, own.resolve("content"), file, fence);
         } finally {
-            disk.delete(complete, false);
+            disk.delete(new Path(own.toUri()), true);
         }
     }
 
@@ -136,7 +166,7 @@ final class AtomicFile {
     }
 
     /** FileSystem.rename does not replace on HDFS; FileContext does, but its local file system writes .crc files. */
-    private static void rename(FileSystem fileSystem, Path from, Path to) throws IOException {
+    static void rename(FileSystem fileSystem, Path from, Path to) throws IOException {
         if (fileSystem instanceof RawLocalFileSystem local) {
             Files.move(
                     local.pathToFile(from).toPath(),

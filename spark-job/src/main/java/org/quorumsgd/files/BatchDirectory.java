@@ -56,7 +56,7 @@ public final class BatchDirectory {
     }
 
     static boolean isBatch(Configuration hadoop, Path directory) throws IOException {
-        return new HadoopDirectory(PlainFileSystem.of(directory, hadoop), directory).has(TABLE)
+        return new HadoopDirectory(PlainFileSystem.of(directory, hadoop), directory, Fence.NONE).has(TABLE)
                 && isNewOrBatch(hadoop, directory);
     }
 
@@ -69,7 +69,7 @@ public final class BatchDirectory {
         if (!fileSystem.getFileStatus(directory).isDirectory()) {
             return false;
         }
-        HadoopDirectory files = new HadoopDirectory(fileSystem, directory);
+        HadoopDirectory files = new HadoopDirectory(fileSystem, directory, Fence.NONE);
         if (files.has(TABLE)) {
             try (BufferedReader table = new BufferedReader(new InputStreamReader(files.open(TABLE), UTF_8))) {
                 String header = table.readLine();
@@ -115,15 +115,6 @@ public final class BatchDirectory {
     /** As reports see it. */
     public HadoopDirectory files() {
         return directory.files();
-    }
-
-    /** Where the engine may keep what Spark needs to replay a lost agent, for all runs; of no use after them. */
-    public Path lineage() {
-        return directory.lineage();
-    }
-
-    public void clearLineage() {
-        directory.clearLineage();
     }
 
     /** Where the runs of a night stand in {@code <out>/cells}, the table of all nights of all batches. */

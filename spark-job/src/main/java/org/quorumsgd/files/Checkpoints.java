@@ -57,10 +57,11 @@ public final class Checkpoints {
     /** Name of the one that the run goes on from; empty for none. */
     private String inUse = "";
 
-    private Attempts.Write guard = () -> {};
+    private final Fence fence;
     private final AtomicLong progress = new AtomicLong();
 
-    Checkpoints(FileSystem fileSystem, Path directory, String experimentSha256, int kept) {
+    Checkpoints(FileSystem fileSystem, Path directory, String experimentSha256, int kept, Fence fence) {
+        this.fence = fence;
         this.fileSystem = fileSystem;
         this.directory = directory;
         this.experimentSha256 = experimentSha256;
@@ -69,7 +70,7 @@ public final class Checkpoints {
 
     /** Returns whether a directory has a complete one. */
     static boolean anyIn(FileSystem fileSystem, Path directory) throws IOException {
-        Checkpoints any = new Checkpoints(fileSystem, directory, "", 1);
+        Checkpoints any = new Checkpoints(fileSystem, directory, "", 1, Fence.NONE);
         for (Path checkpoint : any.newestFirst()) {
             if (fileSystem.exists(new Path(checkpoint, STATE_SHA256))) {
                 return true;
@@ -88,10 +89,9 @@ public final class Checkpoints {
         Set<String> intact(String directory, Map<String, String> hashes);
     }
 
-    /** Makes writes depend on a check that throws if this process may no longer write. */
-    Checkpoints guardedBy(Attempts.Write check) {
-        guard = check;
-        return this;
+    /** Returns what the agents need to write their files. */
+    public Fence fence() {
+        return fence;
     }
 
     /** Notes that a checkpoint's files are growing, on any thread. */
@@ -106,11 +106,11 @@ public final class Checkpoints {
 
     /** An empty directory for a new checkpoint; nobody takes it for one before {@link #commit}. */
     public String begin(int rounds) throws IOException {
-        guard.run();
+        fence.check(fileSystem);
         Path path = whileWritten(rounds);
         Attempts.at(path.toString(), () -> {
             fileSystem.delete(path, true);
-            if (!fileSystem.mkdirs(path)) {
+            if (!AtomicFile.isObjectStore(fileSystem) && !fileSystem.mkdirs(path)) {
                 throw new IOException("not created");
             }
             for (FileStatus other : listed()) {
@@ -126,7 +126,7 @@ public final class Checkpoints {
     /** Deletes what a checkpoint that cannot be completed has written, as far as that goes. */
     public void discard(int rounds) {
         try {
-            guard.run();
+            fence.check(fileSystem);
             deleteUnneeded(whileWritten(rounds));
         } catch (IOException e) {
             LOG.warn("Could not delete {}: {}", whileWritten(rounds), UnwrittenException.reason(e));
@@ -157,7 +157,7 @@ public final class Checkpoints {
             Map<String, String> agentVectors,
             Map<String, String> rows)
             throws IOException {
-        guard.run();
+        fence.check(fileSystem);
         Path path = new Path(begun);
         Map<String, String> vectors = new TreeMap<>(agentVectors);
         Map<String, Vector> ofDriver = new TreeMap<>(StateFormat.vectors(state));
@@ -165,14 +165,14 @@ public final class Checkpoints {
         for (Map.Entry<String, Vector> vector : ofDriver.entrySet()) {
             vectors.put(
                     vector.getKey(),
-                    VectorFile.write(fileSystem, new Path(path, vector.getKey()), vector.getValue(), this::progressed));
+                    VectorFile.write(
+                            fileSystem, new Path(path, vector.getKey()), fence, vector.getValue(), this::progressed));
         }
         CheckpointState written = StateFormat.write(state, steps, experimentSha256, vectors, rows)
                 .with(SelectionFormat.numbers(selection));
         byte[] json = written.toJson();
-        guard.run();
-        AtomicFile.write(fileSystem, new Path(path, STATE), out -> out.write(json));
-        AtomicFile.write(fileSystem, new Path(path, STATE_SHA256), out -> out.write(checksumLine(json)));
+        AtomicFile.write(fileSystem, new Path(path, STATE), fence, out -> out.write(json));
+        AtomicFile.write(fileSystem, new Path(path, STATE_SHA256), fence, out -> out.write(checksumLine(json)));
         Path target = afterRound(state.rounds());
         if (!path.getName().equals(target.getName())) {
             rename(path, target);
@@ -183,7 +183,7 @@ public final class Checkpoints {
 
     private void rename(Path path, Path target) throws IOException {
         Attempts.at(target.toString(), () -> {
-            guard.run();
+            fence.check(fileSystem);
             if (!fileSystem.exists(path)) {
                 return; // renamed by an attempt that was told otherwise
             }
@@ -215,8 +215,7 @@ public final class Checkpoints {
         String name = String.format(Locale.ROOT, "%s-%09d-%09d.csv", schema.name(), firstRound, lastRound);
         ByteArrayOutputStream csv = new ByteArrayOutputStream();
         RunDirectory.append(new TableWriter(csv, schema), rows);
-        guard.run();
-        AtomicFile.write(fileSystem, new Path(rowsDirectory(), name), csv::writeTo);
+        AtomicFile.write(fileSystem, new Path(rowsDirectory(), name), fence, csv::writeTo);
         return Map.of(name, QuorumHash.sha256(csv.toByteArray()));
     }
 

@@ -48,11 +48,11 @@ public final class Durable {
         }
     }
 
-    private static boolean isLocal(FileSystem files) {
+    static boolean isLocal(FileSystem files) {
         return "file".equals(files.getUri().getScheme());
     }
 
-    private static java.nio.file.Path local(FileSystem files, Path path) {
+    static java.nio.file.Path local(FileSystem files, Path path) {
         return java.nio.file.Path.of(files.makeQualified(path).toUri().getPath());
     }
 }

@@ -14,11 +14,15 @@ import org.quorumsgd.run.TableWriter;
  * nobody knows how much of it is there: the table is begun anew with the rows before it, so that none is torn, missing or there twice.
  */
 final class GrowingTable implements Closeable {
+    /** A superseded run notices that here, where it writes most often. */
+    private static final long CHECK_NANOS = 1_000_000_000;
+
     private final RunDirectory directory;
     private final TableSchema schema;
     private TableWriter writer;
     private int rowsOnDisk;
     private boolean broken;
+    private long checked = System.nanoTime();
     /** Read back while the table is broken. */
     private @Nullable List<Row> intact;
 
@@ -47,7 +51,10 @@ final class GrowingTable implements Closeable {
     }
 
     private void attempt(Attempts.Write write) throws IOException {
-        directory.checkWriter();
+        if (System.nanoTime() - checked > CHECK_NANOS) {
+            directory.checkWriter();
+            checked = System.nanoTime();
+        }
         Attempts.at(name(), () -> {
             if (broken) {
                 beginAnew();

@@ -20,8 +20,10 @@ import org.quorumsgd.run.TableSchema;
 public final class HadoopDirectory implements Directory {
     private final FileSystem fileSystem;
     private final Path path;
+    private final Fence fence;
 
-    HadoopDirectory(FileSystem fileSystem, Path path) {
+    HadoopDirectory(FileSystem fileSystem, Path path, Fence fence) {
+        this.fence = fence;
         this.fileSystem = fileSystem;
         this.path = path;
     }
@@ -30,7 +32,7 @@ public final class HadoopDirectory implements Directory {
     public static HadoopDirectory of(Configuration hadoop, String path) throws IOException {
         try {
             Path given = new Path(path);
-            return new HadoopDirectory(PlainFileSystem.of(given, hadoop), given);
+            return new HadoopDirectory(PlainFileSystem.of(given, hadoop), given, Fence.of(hadoop));
         } catch (IllegalArgumentException e) { // no URI
             throw new IOException(e.getMessage(), e);
         }
@@ -49,7 +51,8 @@ public final class HadoopDirectory implements Directory {
     @Override
     public Directory parent() {
         Path above = path.getParent();
-        return new HadoopDirectory(fileSystem, above == null ? fileSystem.makeQualified(new Path(path, "..")) : above);
+        return new HadoopDirectory(
+                fileSystem, above == null ? fileSystem.makeQualified(new Path(path, "..")) : above, fence);
     }
 
     @Override
@@ -97,7 +100,7 @@ public final class HadoopDirectory implements Directory {
     }
 
     public HadoopDirectory subdirectory(String name) {
-        return new HadoopDirectory(fileSystem, inside(name));
+        return new HadoopDirectory(fileSystem, inside(name), fence);
     }
 
     /** Returns whether this has one of these names and lies in the directory of a run. */
@@ -116,10 +119,11 @@ public final class HadoopDirectory implements Directory {
 
     /** Writes or replaces a whole file; a reader never finds a part of it. Makes the directory where it is not there. */
     public void write(String file, RunDirectory.Content content) throws IOException {
-        AtomicFile.write(fileSystem, fileSystem.makeQualified(inside(file)), content);
+        AtomicFile.write(fileSystem, fileSystem.makeQualified(inside(file)), fence, content);
     }
 
     void delete(String file) throws IOException {
+        fence.check(fileSystem);
         if (!fileSystem.delete(inside(file), false) && has(file)) {
             throw new IOException("cannot delete " + inside(file));
         }
@@ -135,7 +139,11 @@ public final class HadoopDirectory implements Directory {
 
             @Override
             public void writeParquet(String file, TableSchema schema, Destination.Rows rows) throws IOException {
-                ParquetTable.write(fileSystem, fileSystem.makeQualified(inside(file)), schema, rows);
+                AtomicFile.replace(
+                        fileSystem,
+                        fileSystem.makeQualified(inside(file)),
+                        fence,
+                        (files, beside) -> ParquetTable.write(files, beside, schema, rows));
             }
         };
     }

@@ -22,7 +22,7 @@ public record HeldRun(RunDirectory run) {
     }
 
     public void hold() throws IOException {
-        AtomicFile.write(run.fileSystem(), beside("held"), out -> {});
+        AtomicFile.write(run.fileSystem(), beside("held"), run.fence(), out -> {});
     }
 
     public boolean isHeld() throws IOException {
@@ -30,6 +30,7 @@ public record HeldRun(RunDirectory run) {
     }
 
     public void release() throws IOException {
+        run.checkWriter();
         if (!run.fileSystem().delete(beside("held"), false) && isHeld()) {
             throw new IOException("cannot delete " + beside("held"));
         }
@@ -38,7 +39,10 @@ public record HeldRun(RunDirectory run) {
     /** Holds a delivered run again, so that no later night starts from it. It can still be loaded until {@link #refuseWithdrawn}. */
     public void withdraw() throws IOException {
         AtomicFile.write(
-                run.fileSystem(), beside("held"), out -> out.write(WITHDRAWN.getBytes(StandardCharsets.UTF_8)));
+                run.fileSystem(),
+                beside("held"),
+                run.fence(),
+                out -> out.write(WITHDRAWN.getBytes(StandardCharsets.UTF_8)));
     }
 
     public boolean isWithdrawn() throws IOException {
@@ -63,10 +67,13 @@ public record HeldRun(RunDirectory run) {
                                 .contains(run.manifest().status()));
     }
 
-    /** Makes way for another attempt, and returns where the files are now. They replace those of an earlier attempt. */
+    /** Makes way for another attempt, and returns where the files are now. */
     public Path setAside() throws IOException {
         Path aside = beside("refused");
-        run.fileSystem().delete(aside, true);
+        for (int attempt = 2; run.fileSystem().exists(aside); attempt++) {
+            aside = beside("refused-" + attempt);
+        }
+        run.checkWriter();
         if (!run.fileSystem().rename(run.path(), aside)) {
             throw new IOException("cannot rename " + run.path() + " to " + aside);
         }

@@ -37,7 +37,7 @@ public final class OldNights {
     public static OldNights find(Configuration hadoop, String output, LocalDate before) throws IOException {
         Path directory = new Path(output);
         OldNights old = new OldNights(PlainFileSystem.of(directory, hadoop));
-        Set<String> lastGood = LastGoodLink.nights(new HadoopDirectory(old.fileSystem, directory));
+        Set<String> lastGood = LastGoodLink.nights(new HadoopDirectory(old.fileSystem, directory, Fence.NONE));
         for (FileStatus file : old.fileSystem.listStatus(directory)) {
             LocalDate night = night(file.getPath().getName());
             if (file.isDirectory()

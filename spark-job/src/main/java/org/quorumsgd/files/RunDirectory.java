@@ -14,7 +14,6 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSError;
-import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
@@ -33,7 +32,7 @@ import org.quorumsgd.run.TableSchema;
 import org.quorumsgd.run.TableWriter;
 import org.quorumsgd.vector.Vector;
 
-/** The directory {@code <out>/<run-id>} of one run, on any Hadoop file system; one driver writes it. */
+/** The directory {@code <out>/<run-id>} of one run, on any Hadoop file system. The holder of its {@link WriterLock} writes it. */
 public final class RunDirectory {
     /** What theory said before the first round. */
     public static final String FORECAST = "theory.json";
@@ -42,7 +41,6 @@ public final class RunDirectory {
     public static final String STATE_DICT = "quorum.safetensors";
 
     static final String MANIFEST = "manifest.json";
-    static final String LINEAGE = ".lineage";
     private static final String SUMMARY = "summary.json";
     private static final String QUORUM = "quorum.npy";
     private static final String CHECKPOINTS = "checkpoints";
@@ -51,7 +49,7 @@ public final class RunDirectory {
 
     private final FileSystem fileSystem;
     private final Path path;
-    private @Nullable WriterMark mark;
+    private final Fence fence;
 
     /** What goes into a file that is written whole. */
     @FunctionalInterface
@@ -60,7 +58,8 @@ public final class RunDirectory {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    RunDirectory(FileSystem fileSystem, Path path) {
+    RunDirectory(FileSystem fileSystem, Path path, Fence fence) {
+        this.fence = fence;
         this.fileSystem = fileSystem;
         this.path = path;
     }
@@ -142,20 +141,18 @@ public final class RunDirectory {
         return fileSystem;
     }
 
-    /** Makes every later write through this object depend on the mark. */
-    public void writeOnlyWith(WriterMark own) {
-        mark = own;
+    /** Returns what a task needs to write for the holder of the run's lock. */
+    public Fence fence() {
+        return fence;
     }
 
     /**
      * Confirms that no other attempt has taken over the run.
      *
-     * @throws WriterMark.SupersededException if one has
+     * @throws SupersededException if one has
      */
     public void checkWriter() throws IOException {
-        if (mark != null) {
-            mark.check();
-        }
+        fence.check(fileSystem);
     }
 
     /** Fully qualified. */
@@ -165,7 +162,7 @@ public final class RunDirectory {
 
     /** As reports see it. */
     public HadoopDirectory files() {
-        return new HadoopDirectory(fileSystem, path);
+        return new HadoopDirectory(fileSystem, path, fence);
     }
 
     /**
@@ -175,7 +172,7 @@ public final class RunDirectory {
      * @param kept newest checkpoints to keep
      */
     public Checkpoints checkpoints(String experimentSha256, int kept) {
-        return new Checkpoints(fileSystem, file(CHECKPOINTS), experimentSha256, kept).guardedBy(this::checkWriter);
+        return new Checkpoints(fileSystem, file(CHECKPOINTS), experimentSha256, kept, fence);
     }
 
     /** A run that has ended drops them last. */
@@ -193,26 +190,6 @@ public final class RunDirectory {
         Unneeded.delete(fileSystem, file(CHECKPOINTS));
     }
 
-    /** Where the engine may keep what Spark needs to replay a lost agent; of no use after the run. */
-    public Path lineage() {
-        return file(LINEAGE);
-    }
-
-    /** Deletes it, as far as that goes. */
-    public void clearLineage() {
-        Unneeded.delete(fileSystem, lineage());
-    }
-
-    /** Deletes files that a driver which was killed had not finished. */
-    public void clearUnfinished() throws IOException {
-        checkWriter();
-        for (FileStatus file : fileSystem.listStatus(path)) {
-            if (AtomicFile.isUnfinished(file.getPath().getName())) {
-                Unneeded.delete(fileSystem, file.getPath());
-            }
-        }
-    }
-
     public void write(Manifest manifest) throws IOException {
         write(MANIFEST, out -> out.write(manifest.toJson()));
     }
@@ -223,14 +200,12 @@ public final class RunDirectory {
 
     /** Writes the final quorum vector, float32 of shape (n,), as quorum.npy, and returns its hash. */
     public String write(Vector quorum) throws IOException {
-        checkWriter();
-        return VectorFile.write(fileSystem, file(QUORUM), quorum);
+        return VectorFile.write(fileSystem, file(QUORUM), fence, quorum, () -> {});
     }
 
     /** Writes or replaces a whole file, such as model.zip; a reader never finds a part of it. */
     public void write(String name, Content content) throws IOException {
-        checkWriter();
-        AtomicFile.write(fileSystem, file(name), content);
+        AtomicFile.write(fileSystem, file(name), fence, content);
     }
 
     /** Writes or replaces a whole table as CSV. */
@@ -269,9 +244,7 @@ public final class RunDirectory {
      * flush, where the file system can do that.
      */
     TableWriter beginTable(TableSchema schema, List<Row> kept) throws IOException {
-        checkWriter();
-        fileSystem.delete(csv(schema), false); // were it a link, its target would be written
-        TableWriter table = new TableWriter(new FlushedStream(fileSystem.create(csv(schema), true)), schema);
+        TableWriter table = new TableWriter(GrowingFile.begin(fileSystem, csv(schema), fence), schema);
         try {
             append(table, kept);
         } catch (IOException | FSError e) {
@@ -291,8 +264,7 @@ public final class RunDirectory {
 
     /** Writes a finished table once more, as one Parquet file. */
     public void writeParquet(TableSchema schema) throws IOException {
-        checkWriter();
-        AtomicFile.replace(fileSystem, file(schema.name() + ".parquet"), (files, beside) -> {
+        AtomicFile.replace(fileSystem, file(schema.name() + ".parquet"), fence, (files, beside) -> {
             try (TableReader rows = new TableReader(csv(schema).toString(), fileSystem.open(csv(schema)), schema)) {
                 ParquetTable.write(files, beside, schema, rows);
             }
@@ -317,7 +289,7 @@ public final class RunDirectory {
     /** Copies a file into another directory, whose readers find the old or the new one and never a part. */
     void copy(String name, Path target) throws IOException {
         SharedDirectory.make(fileSystem, target);
-        AtomicFile.write(fileSystem, new Path(target, name), out -> {
+        AtomicFile.write(fileSystem, new Path(target, name), fence, out -> {
             try (InputStream in = fileSystem.open(file(name))) { // anew when a write is tried again
                 in.transferTo(out);
             }
@@ -343,7 +315,7 @@ public final class RunDirectory {
         try {
             FileSystem plain = PlainFileSystem.of(new Path(out), hadoop);
             problems.throwIfAny();
-            return new RunDirectory(plain, plain.makeQualified(new Path(out, runId)));
+            return new RunDirectory(plain, plain.makeQualified(new Path(out, runId)), Fence.of(hadoop));
         } catch (IllegalArgumentException | IOException e) {
             problems.addAll(invalidOut(out, "a path of a Hadoop file system: " + firstLine(e)));
             throw new InvalidInputException(problems.lines());

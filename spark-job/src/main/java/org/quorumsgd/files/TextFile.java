@@ -12,6 +12,9 @@ public final class TextFile {
     /** Replaces the file atomically, without a checksum file beside it. */
     public static void replace(Path file, Configuration hadoop, String text) throws IOException {
         AtomicFile.write(
-                PlainFileSystem.of(file, hadoop), file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+                PlainFileSystem.of(file, hadoop),
+                file,
+                Fence.NONE,
+                out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
     }
 }

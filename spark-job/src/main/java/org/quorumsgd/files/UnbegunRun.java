@@ -10,12 +10,11 @@ import org.apache.hadoop.fs.Path;
 public final class UnbegunRun {
     private UnbegunRun() {}
 
-    /** Deletes it, so that the run can begin; any other directory stays. */
-    public static void clear(Configuration hadoop, String out, String runId) throws IOException {
-        if (exists(hadoop, out, runId)) {
-            Path path = RunDirectory.locate(hadoop, out, runId).path();
-            Unneeded.delete(PlainFileSystem.of(path, hadoop), path);
-        }
+    /** Returns it for another attempt, or makes the run's directory. */
+    public static RunDirectory orNew(Configuration hadoop, String out, String runId) throws IOException {
+        return exists(hadoop, out, runId)
+                ? RunDirectory.locate(hadoop, out, runId)
+                : RunDirectory.create(hadoop, out, runId);
     }
 
     public static boolean exists(Configuration hadoop, String out, String runId) throws IOException {
@@ -28,7 +27,7 @@ public final class UnbegunRun {
     static boolean is(FileSystem fileSystem, Path directory) throws IOException {
         for (FileStatus inside : fileSystem.listStatus(directory)) {
             String name = inside.getPath().getName();
-            if (!name.equals(RunDirectory.LINEAGE) && !name.equals(WriterMark.FILE) && !AtomicFile.isUnfinished(name)) {
+            if (!AtomicFile.isUnfinished(name)) {
                 return false;
             }
         }

@@ -12,6 +12,14 @@ final class Unneeded {
 
     private Unneeded() {}
 
+    static void deleteIfEmpty(FileSystem fileSystem, Path directory) {
+        try {
+            fileSystem.delete(directory, false);
+        } catch (IOException e) {
+            LOG.debug("{} stays", directory, e);
+        }
+    }
+
     static void delete(FileSystem fileSystem, Path path) {
         try {
             if (fileSystem.exists(path) && !fileSystem.delete(path, true)) {

@@ -49,15 +49,15 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
                 length);
     }
 
-    /** Answers with the vector's hash. */
-    static String write(FileSystem fileSystem, Path file, Vector vector) throws IOException {
-        return write(fileSystem, file, vector, () -> {});
-    }
-
-    /** @param progressed is called after each slice */
-    static String write(FileSystem fileSystem, Path file, Vector vector, Runnable progressed) throws IOException {
+    /**
+     * Answers with the vector's hash.
+     *
+     * @param progressed is called after each slice
+     */
+    static String write(FileSystem fileSystem, Path file, Fence fence, Vector vector, Runnable progressed)
+            throws IOException {
         MessageDigest digest = QuorumHash.sha256();
-        AtomicFile.write(fileSystem, file, out -> {
+        AtomicFile.write(fileSystem, file, fence, out -> {
             digest.reset(); // of an attempt that failed
             Npy.beginVector(out, vector.length());
             try (SliceArrays arrays = SliceArrays.open()) {

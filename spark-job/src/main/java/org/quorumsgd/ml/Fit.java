@@ -18,6 +18,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
 import org.quorumsgd.plan.Request;
@@ -110,8 +111,10 @@ final class Fit {
                         }
                     });
                 }
-                complete(training, planner.plan(preparation.of(planner, table)));
-                return reader.read(new Path(output(), id).toString(), hadoop);
+                try (WriterLock lock = WriterLock.take(hadoop, output().toString(), id, id)) {
+                    complete(training, planner.plan(preparation.of(planner, table)), lock);
+                    return reader.read(new Path(output(), id).toString(), hadoop);
+                }
             }
         });
     }
@@ -132,7 +135,7 @@ final class Fit {
         }
     }
 
-    private void complete(GuestTraining training, PlannedRun run) throws IOException {
+    private void complete(GuestTraining training, PlannedRun run, WriterLock lock) throws IOException {
         if (run.isComplete()) {
             throw InvalidInputException.of(
                     "Invalid resume: " + id + " (expected a run that has not finished; QuorumTorchModel.load opens "
@@ -143,7 +146,7 @@ final class Fit {
         }
         ExitCode end;
         try {
-            end = training.launch(run);
+            end = training.launch(run, lock);
             if (end == ExitCode.INTERRUPTED) {
                 throw new CancellationException();
             }

@@ -2,14 +2,11 @@ package org.quorumsgd.ml;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -26,6 +23,7 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Setting;
 import org.quorumsgd.plan.FitRequest;
 import org.quorumsgd.plan.Request;
+import org.quorumsgd.python.PythonCode;
 import org.quorumsgd.reading.TableOpener;
 
 /** The {@link Fit} of the Python estimator {@code QuorumTorch}, for which alone it is public. */
@@ -98,6 +96,7 @@ public final class PythonFit {
         problems.throwIfAny();
     }
 
+    /** Returns the name of the code in the configuration. No such file is read or written. */
     private Path codePath() {
         return new Path(fit.output(), fit.id + ".pkl");
     }
@@ -128,12 +127,8 @@ public final class PythonFit {
         return fit.id;
     }
 
-    private Request request() throws IOException {
-        FileSystem files = codePath().getFileSystem(fit.hadoop);
-        fit.atEnd(() -> files.delete(codePath(), false));
-        try (OutputStream out = files.create(codePath(), true)) {
-            out.write(code);
-        }
+    private Request request() {
+        PythonCode.provide(fit.hadoop, codePath().toString(), code);
         Request request = Request.of(configuration, fit.output().toString(), fit.id);
         return resumes ? request.resuming() : request;
     }

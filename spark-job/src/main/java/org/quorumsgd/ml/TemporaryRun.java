@@ -11,6 +11,7 @@ import org.apache.spark.SparkContext;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerApplicationEnd;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.files.PrivateDirectory;
 import org.slf4j.LoggerFactory;
 
 /** What a fit writes only for itself, with its checkpoints. It is deleted on closing, when the JVM exits, and on a local disk even if the JVM is killed. */
@@ -26,7 +27,7 @@ final class TemporaryRun implements Closeable {
     TemporaryRun(FileSystem files, Path directory) throws IOException {
         this.files = files;
         this.directory = directory;
-        files.mkdirs(directory);
+        PrivateDirectory.makeInTemporary(files, directory, "hadoop.tmp.dir");
         files.deleteOnExit(directory);
         watcher = files instanceof LocalFileSystem local
                 ? watch(local.pathToFile(directory).getPath())

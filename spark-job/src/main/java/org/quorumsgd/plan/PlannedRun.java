@@ -15,7 +15,6 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.files.Scratch;
 import org.quorumsgd.files.UnbegunRun;
 import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.preflight.MemoryPreflight;
@@ -142,17 +141,13 @@ public record PlannedRun(
         return placement.runsAtATime(experiment, conf);
     }
 
-    /** For what this run alone needs while it goes on. */
-    public Scratch scratch() throws IOException {
-        return Scratch.of(hadoop, output, id);
-    }
-
     /** The run's directory, made where it is not there yet. */
     public RunDirectory directory() throws IOException {
-        if (start == Start.AGAIN) {
-            UnbegunRun.clear(hadoop, output, id);
-        }
-        return resumed() ? existingDirectory() : RunDirectory.create(hadoop, output, id);
+        return switch (start) {
+            case NEW -> RunDirectory.create(hadoop, output, id);
+            case AGAIN -> UnbegunRun.orNew(hadoop, output, id);
+            case RESUMED -> existingDirectory();
+        };
     }
 
     /** The run's directory once the run has begun. */

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.PerCommand;
 
 /**
  * The user's code, as {@code model.python} names it.
@@ -30,6 +32,8 @@ public record PythonCode(String reference, byte[] content, List<String> argument
     /** The bytes of a pickle in which it names its adapter, before any weights that it may hold. */
     private static final int BEGINNING = 1 << 16;
 
+    private static final PerCommand<String, byte[]> FILES = new PerCommand<>();
+
     private static final String HUGGING_FACE = "quorumsgd.torch.adapters.huggingface";
 
     /** @throws InvalidInputException if the configuration names a file that cannot be read */
@@ -40,21 +44,34 @@ public record PythonCode(String reference, byte[] content, List<String> argument
         if (!file.matches()) {
             return new PythonCode(given, new byte[0], arguments);
         }
+        String name = Objects.requireNonNullElse(file.group(1), given);
         try {
-            String name = Objects.requireNonNullElse(file.group(1), given);
             // Like a configuration, a source file is looked for on the driver's disk first. That is where --files puts
             // it.
             Path path = file.group(1) != null && new File(name).isFile()
                     ? new Path(new File(name).toURI())
                     : new Path(name);
-            try (InputStream in = path.getFileSystem(hadoop).open(path)) {
-                return new PythonCode(
-                        path.getName() + Objects.requireNonNullElse(file.group(2), ""), in.readAllBytes(), arguments);
-            }
-        } catch (IOException | IllegalArgumentException e) {
+            return new PythonCode(
+                    path.getName() + Objects.requireNonNullElse(file.group(2), ""),
+                    FILES.get(hadoop, name, unread -> content(path, hadoop)),
+                    arguments);
+        } catch (UncheckedIOException | IllegalArgumentException e) {
             throw InvalidInputException.of("Invalid " + Keys.MODEL_PYTHON.name() + ": " + given
                     + " (expected a file that the driver can read, which in cluster mode --files provides; "
-                    + e.getMessage() + ")");
+                    + Objects.requireNonNullElse(e.getCause(), e).getMessage() + ")");
+        }
+    }
+
+    /** Lets a name stand for code in memory, for all that is planned with this Hadoop configuration. */
+    public static void provide(org.apache.hadoop.conf.Configuration hadoop, String name, byte[] content) {
+        FILES.get(hadoop, name, unread -> content);
+    }
+
+    private static byte[] content(Path file, org.apache.hadoop.conf.Configuration hadoop) {
+        try (InputStream in = file.getFileSystem(hadoop).open(file)) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -53,7 +53,7 @@ final class BackgroundCheckpoint {
         Replies replies = new Replies(SparkContext$.MODULE$.getActive().get(), checkpoints::progressed);
         List<String> executors;
         try {
-            executors = exchange.beginSavingAgents(begun, replies.name());
+            executors = exchange.beginSavingAgents(begun, checkpoints.fence(), replies.name());
         } catch (Exception e) { // Spark's exceptions are checked but not declared
             replies.close();
             throw e;

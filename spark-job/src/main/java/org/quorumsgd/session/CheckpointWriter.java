@@ -180,7 +180,7 @@ final class CheckpointWriter implements AutoCloseable {
         }
         try {
             String begun = checkpoints.begin(loop.rounds());
-            Map<String, String> vectors = exchange.saveAgents(begun);
+            Map<String, String> vectors = exchange.saveAgents(begun, checkpoints.fence());
             checkpoints.commit(begun, loop.step(), loop.state(), selection, vectors, tables.save(loop.rounds()));
             lastSaved = loop.rounds();
             restarts.saved(lastSaved, System.nanoTime());

@@ -1,6 +1,5 @@
 package org.quorumsgd.session;
 
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.files.WriterMark;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.resources.ClusterSize;
@@ -26,7 +24,8 @@ import org.quorumsgd.sharding.Residents;
 import org.quorumsgd.sharding.ShardedEnsemble;
 import org.slf4j.LoggerFactory;
 
-record DriverHome(JavaSparkContext context) implements Home {
+/** @param scratch where Spark may keep what it needs to replay a lost agent */
+record DriverHome(JavaSparkContext context, String scratch) implements Home {
     @Override
     public Map<String, Object> cluster() {
         Map<String, Object> cluster = new LinkedHashMap<>();
@@ -57,9 +56,8 @@ record DriverHome(JavaSparkContext context) implements Home {
     }
 
     @Override
-    public Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage, Residents residents) {
-        // A directory of its own for each attempt: the numbers of RDDs begin anew in each application.
-        String own = new Path(lineage, UUID.randomUUID().toString()).toString();
+    public Ensembles ensembles(JobLabels labels, PlannedRun plan, Residents residents) {
+        String own = new Path(scratch, "lineage-" + UUID.randomUUID()).toString();
         return Ensembles.of(
                 context,
                 labels,
@@ -106,14 +104,6 @@ record DriverHome(JavaSparkContext context) implements Home {
     @Override
     public void post(SparkListenerEvent event) {
         context.sc().listenerBus().post(event);
-    }
-
-    @Override
-    public Runnable claim(RunDirectory directory, boolean resumed) throws IOException {
-        if (resumed) {
-            WriterMark.revoke(directory);
-        }
-        return () -> {};
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoint;
+import org.quorumsgd.files.Fence;
 import org.quorumsgd.measure.ImplicitMomentum;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.Vector;
@@ -68,7 +69,7 @@ public interface Exchange extends AutoCloseable {
     }
 
     /** Lets agents that keep their states write them into a checkpoint; answers with the files and their hashes. */
-    default Map<String, String> saveAgents(String checkpoint) throws IOException {
+    default Map<String, String> saveAgents(String checkpoint, Fence fence) throws IOException {
         return Map.of();
     }
 
@@ -77,7 +78,7 @@ public interface Exchange extends AutoCloseable {
      *
      * @param replies the {@link org.quorumsgd.engine.Replies} of {@link SaveAgent#inBackground}
      */
-    default List<String> beginSavingAgents(String checkpoint, String replies) {
+    default List<String> beginSavingAgents(String checkpoint, Fence fence, String replies) {
         throw new UnsupportedOperationException("Asynchronous agents keep no state");
     }
 

@@ -33,7 +33,7 @@ import org.quorumsgd.engine.Cancellation;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.engine.StandInJob;
 import org.quorumsgd.engine.UnlimitedResults;
-import org.quorumsgd.files.Scratch;
+import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
 import scala.Tuple2;
@@ -163,17 +163,18 @@ public final class GuestTraining {
     }
 
     /** Does one run. */
-    public ExitCode launch(PlannedRun run) throws IOException {
+    public ExitCode launch(PlannedRun run, WriterLock lock) throws IOException {
         if (stopping) {
             return ExitCode.INTERRUPTED;
         }
         Notice.warnings(run.announcements()).forEach(warning -> console.warn(run.id(), warning));
-        try (Scratch scratch = run.scratch()) {
-            try {
-                return new RunLauncher(context, interruption, console, scratch).launch(run, began);
-            } finally {
-                Thread.interrupted(); // files cannot be deleted by an interrupted thread
-            }
+        try {
+            return new RunLauncher(context, interruption, console, lock.scratch()).launch(run, began);
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            lock.explain(e);
+            throw e;
+        } finally {
+            Thread.interrupted(); // files cannot be deleted by an interrupted thread
         }
     }
 

@@ -1,6 +1,5 @@
 package org.quorumsgd.session;
 
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
@@ -25,8 +24,7 @@ interface Home {
         return plan.placement();
     }
 
-    /** @param lineage where Spark may keep what it needs to replay a lost agent */
-    Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage, Residents residents);
+    Ensembles ensembles(JobLabels labels, PlannedRun plan, Residents residents);
 
     /** Returns whether an executor on which agents have computed is being decommissioned, or has been. */
     boolean isLeaving(String executor);
@@ -44,9 +42,6 @@ interface Home {
 
     /** Tells the driver's listeners. */
     void post(SparkListenerEvent event);
-
-    /** Makes this process the only writer of the run's directory, until the result is run. */
-    Runnable claim(RunDirectory directory, boolean resumed) throws IOException;
 
     /** Tells others how a run has ended, where that is to be done here. */
     void track(RunDirectory ended);

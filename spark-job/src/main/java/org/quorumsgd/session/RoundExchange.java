@@ -29,6 +29,7 @@ import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.AgentStateFiles;
 import org.quorumsgd.files.Checkpoint;
+import org.quorumsgd.files.Fence;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.Period;
@@ -129,14 +130,14 @@ final class RoundExchange implements Exchange {
     }
 
     @Override
-    public List<String> beginSavingAgents(String checkpoint, String replies) {
-        return ensemble.ask("copies for a checkpoint", new SaveAgent(checkpoint).inBackground(replies));
+    public List<String> beginSavingAgents(String checkpoint, Fence fence, String replies) {
+        return ensemble.ask("copies for a checkpoint", new SaveAgent(checkpoint, fence).inBackground(replies));
     }
 
     @Override
-    public Map<String, String> saveAgents(String checkpoint) throws IOException {
+    public Map<String, String> saveAgents(String checkpoint, Fence fence) throws IOException {
         Map<String, String> vectors = new TreeMap<>();
-        for (SaveAgent.Saved saved : ensemble.ask("checkpoint", new SaveAgent(checkpoint))) {
+        for (SaveAgent.Saved saved : ensemble.ask("checkpoint", new SaveAgent(checkpoint, fence))) {
             if (!saved.failure().isEmpty()) {
                 throw new UnwrittenException(saved.failure());
             }

@@ -35,7 +35,8 @@ import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.files.Scratch;
+import org.quorumsgd.files.SupersededException;
+import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.NeededExecutors;
 import org.quorumsgd.resources.ClusterSize;
@@ -54,9 +55,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Does runs in one Spark context, one after another or several at a time, each called from a thread of its own.
  *
- * @param scratch what the runs share and nobody needs after them; whoever made it closes it
+ * @param scratch that of the {@link WriterLock} under which the runs are written
  */
-public record RunLauncher(JavaSparkContext context, Interruption interruption, RunConsole console, Scratch scratch) {
+public record RunLauncher(JavaSparkContext context, Interruption interruption, RunConsole console, String scratch) {
     private static final Logger LOG = LoggerFactory.getLogger(RunLauncher.class);
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
     private static final String MAIN_CLASS = "org.quorumsgd.cli.Quorum";
@@ -132,7 +133,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
     /** Adds warnings to a run that has ended. */
     public void warn(PlannedRun plan, List<String> warnings) throws IOException {
         RunWarnings added = new RunWarnings(
-                plan, plan.existingDirectory(), console, new RunEvents(new DriverHome(context), plan.id()));
+                plan, plan.existingDirectory(), console, new RunEvents(new DriverHome(context, scratch), plan.id()));
         warnings.forEach(added::add);
         added.write();
     }
@@ -146,7 +147,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         if (summary.isPresent()) {
             directory.write(summary.get().with(status));
         }
-        new RunEvents(new DriverHome(context), plan.id()).ended(stopped, end.toEpochMilli());
+        new RunEvents(new DriverHome(context, scratch), plan.id()).ended(stopped, end.toEpochMilli());
         tell(directory);
     }
 
@@ -171,9 +172,10 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         Optional<MlflowTracking> mlflow = MlflowTracking.of(System.getenv());
         try {
             if (mlflow.isPresent() && !FinalTraining.isIntermediate(ended)) {
+                ended.checkWriter();
                 mlflow.get().tryLog(ended.files());
             }
-        } catch (IOException e) {
+        } catch (IOException | SupersededException e) {
             LOG.warn("{} is not logged to MLflow: {}", ended.path(), e.getMessage());
         }
     }
@@ -294,13 +296,13 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
     }
 
     private ExitCode inDriver(PlannedRun run, Instant start) throws IOException {
-        LoadedWorkload loaded = run.experiment().workload().load(context, scratch.path());
-        return launch(new DriverHome(context), run, loaded, start, interruption, console);
+        LoadedWorkload loaded = run.experiment().workload().load(context, scratch);
+        return launch(new DriverHome(context, scratch), run, loaded, start, interruption, console);
     }
 
     private ExitCode inOneTask(PlannedRun run, Instant start) throws IOException {
         tab(context).ifPresent(console::println);
-        ExitCode end = RunTask.submit(context, run, start, interruption, console);
+        ExitCode end = RunTask.submit(this, run, start);
         boolean pauses = end == ExitCode.INTERRUPTED && !interruption.requested();
         if (!pauses && run.hasBegun()) {
             track(run.existingDirectory());
@@ -326,7 +328,6 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
             PlannedRun attempt = run;
             for (Instant since = start; ; since = Instant.now()) {
                 RunDirectory directory = attempt.directory();
-                Runnable release = home.claim(directory, attempt.resumed());
                 try {
                     // An earlier attempt of the task may have finished the run after Spark gave it up.
                     return attempt.isDone()
@@ -338,8 +339,6 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
                     }
                     LOG.warn("{} restarts from its newest checkpoint. {}", run.id(), lost.getMessage());
                     attempt = run.begun();
-                } finally {
-                    release.run();
                 }
             }
         }
@@ -362,9 +361,6 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         ResumePoint from = run.resumed()
                 ? ResumePoint.of(directory.manifest(), loaded.dataSha256(), checkpoints, home, start, restarts)
                 : ResumePoint.beginning(start);
-        if (run.resumed()) {
-            directory.clearUnfinished();
-        }
         try {
             return new TrainingSession(home, run, loaded, directory, checkpoints, from, console, restarts)
                     .run(interruption);

@@ -21,18 +21,22 @@ import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.LocalProperties;
 import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.files.Fence;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.files.SupersededException;
 import org.quorumsgd.files.UnwrittenException;
-import org.quorumsgd.files.WriterMark;
+import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.ChosenPlacement;
 
 /**
  * A whole run as one task of a Spark job: its agents live together in an executor, which writes the run's directory. Where the executor is
  * lost, Spark tries the task again on another, and the run goes on from its newest checkpoint. If the first attempt is still alive, it
- * stops writing ({@link WriterMark}).
+ * stops writing ({@link WriterLock}).
  *
  * @param output fully qualified
+ * @param fence that of the driver
+ * @param scratch that of the driver
  * @param start of the command
  * @param cluster as the driver knows it
  * @param talks whether somebody reads its lines
@@ -42,6 +46,8 @@ record RunTask(
         Experiment experiment,
         String output,
         String id,
+        Fence fence,
+        String scratch,
         PlannedRun.Start found,
         long pauseAfter,
         ChosenPlacement placement,
@@ -55,21 +61,23 @@ record RunTask(
     record End(ExitCode code, List<String> lines) implements Serializable {}
 
     /** Waits for the run's end. */
-    static ExitCode submit(
-            JavaSparkContext context, PlannedRun run, Instant start, Interruption interruption, RunConsole console)
-            throws IOException {
-        DriverLink.listen(interruption::requested, console::println, console::warn);
+    static ExitCode submit(RunLauncher launcher, PlannedRun run, Instant start) throws IOException {
+        JavaSparkContext context = launcher.context();
+        RunConsole console = launcher.console();
+        DriverLink.listen(launcher.interruption()::requested, console::println, console::warn);
         Path output = new Path(run.output());
         RunTask task = new RunTask(
                 run.experiment(),
                 output.getFileSystem(run.hadoop()).makeQualified(output).toString(),
                 run.id(),
+                Fence.of(run.hadoop()),
+                launcher.scratch(),
                 run.start(),
                 run.pauseAfter(),
                 run.placement(),
                 run.choices(),
                 start,
-                new DriverHome(context).cluster(),
+                new DriverHome(context, launcher.scratch()).cluster(),
                 !console.isSilent(),
                 console.isOfBatch());
         try (LocalProperties restored = LocalProperties.save(context)) {
@@ -88,13 +96,15 @@ record RunTask(
 
     @Override
     public End call(Integer only) throws IOException {
-        org.apache.hadoop.conf.Configuration hadoop = TaskHadoop.configuration();
+        org.apache.hadoop.conf.Configuration hadoop = fence.copiedInto(TaskHadoop.configuration());
         boolean again = TaskContext.get().attemptNumber() > 0;
-        boolean begun = found == PlannedRun.Start.RESUMED || (again && RunDirectory.exists(hadoop, output, id));
-        PlannedRun.Start now = begun ? PlannedRun.Start.RESUMED : again ? PlannedRun.Start.AGAIN : found;
-        PlannedRun run =
-                new PlannedRun(experiment, hadoop, output, id, now, Optional.empty(), pauseAfter, placement, choices);
-        try (Interruption interruption = Interruption.when(RunTask::stops)) {
+        try (WriterLock lock = WriterLock.forTask(
+                        hadoop, scratch, output, id, TaskContext.get().taskAttemptId() + 1);
+                Interruption interruption = Interruption.when(RunTask::stops)) {
+            boolean begun = found == PlannedRun.Start.RESUMED || (again && RunDirectory.exists(hadoop, output, id));
+            PlannedRun.Start now = begun ? PlannedRun.Start.RESUMED : again ? PlannedRun.Start.AGAIN : found;
+            PlannedRun run = new PlannedRun(
+                    experiment, hadoop, output, id, now, Optional.empty(), pauseAfter, placement, choices);
             if (!begun && interruption.requested()) {
                 return new End(ExitCode.INTERRUPTED, new ArrayList<>());
             }
@@ -109,7 +119,7 @@ record RunTask(
             return new End(code, new ArrayList<>());
         } catch (InvalidInputException e) {
             return new End(ExitCode.INVALID_INPUT, new ArrayList<>(e.problems()));
-        } catch (UnwrittenException | WriterMark.SupersededException e) {
+        } catch (UnwrittenException | SupersededException e) {
             return new End(ExitCode.FAILED, new ArrayList<>(List.of(String.valueOf(e.getMessage()))));
         } catch (LostObjectiveException e) {
             if (!e.isHang()) { // Another executor may have more luck, and to try takes little time.

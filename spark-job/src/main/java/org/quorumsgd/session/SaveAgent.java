@@ -17,6 +17,7 @@ import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.engine.Replies;
 import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.files.AgentStateFiles;
+import org.quorumsgd.files.Fence;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.vector.HeapVector;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Writes an agent's state into a checkpoint where the agent lives. A failure to write is an answer: as the failure of a task Spark
  * would try it three times more and then end the run.
  */
-record SaveAgent(String directory) implements AgentQuestion<SaveAgent.Saved> {
+record SaveAgent(String directory, Fence fence) implements AgentQuestion<SaveAgent.Saved> {
     private static final Duration BETWEEN_SIGNS = Duration.ofSeconds(1);
 
     /**
@@ -39,7 +40,7 @@ record SaveAgent(String directory) implements AgentQuestion<SaveAgent.Saved> {
     @Override
     public Saved answer(AgentState state, Objective objective) {
         try {
-            return new Saved(AgentStateFiles.write(TaskHadoop.configuration(), directory, state), "");
+            return new Saved(AgentStateFiles.write(fence.copiedInto(TaskHadoop.configuration()), directory, state), "");
         } catch (UnwrittenException e) {
             return new Saved(Map.of(), String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -76,7 +77,8 @@ record SaveAgent(String directory) implements AgentQuestion<SaveAgent.Saved> {
             }
         };
         try {
-            reply = new TreeMap<>(AgentStateFiles.write(TaskHadoop.configuration(), directory, copy, progressed));
+            reply = new TreeMap<>(
+                    AgentStateFiles.write(fence.copiedInto(TaskHadoop.configuration()), directory, copy, progressed));
         } catch (Exception e) { // Spark's exceptions are checked but not declared
             reply = String.valueOf(e.getMessage());
         } finally {

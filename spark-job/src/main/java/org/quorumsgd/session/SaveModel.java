@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.engine.TaskHadoop;
+import org.quorumsgd.files.Fence;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.model.ModelWriter;
@@ -31,12 +32,14 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
     private final transient @Nullable RunDirectory opened;
 
     private final String path;
+    private final Fence fence;
     private final Map<String, ModelWriter> files;
     private final Model model;
 
     SaveModel(RunDirectory directory, Map<String, ModelWriter> files, Model model) {
         this.opened = directory;
         this.path = directory.path().toString();
+        this.fence = directory.fence();
         this.files = files;
         this.model = model;
     }
@@ -44,7 +47,7 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
     @Override
     public Saved get() {
         try {
-            RunDirectory directory = opened != null ? opened : inTask(path);
+            RunDirectory directory = opened != null ? opened : inTask(path, fence);
             // A task leaves the slices where they are, and a writer that needs all values fetches them.
             Vector parameters = opened == null
                     ? model.parameters()
@@ -74,9 +77,10 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
      */
     static void requireShared(RunDirectory directory, VectorStore store) {
         String path = directory.path().toString();
+        Fence fence = directory.fence();
         String failure = store.whole("check of the run directory", () -> {
             try {
-                RunDirectory there = inTask(path);
+                RunDirectory there = inTask(path, fence);
                 there.write(there.manifest());
                 return "";
             } catch (InvalidInputException e) {
@@ -91,8 +95,9 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
         }
     }
 
-    private static RunDirectory inTask(String path) throws IOException {
+    private static RunDirectory inTask(String path, Fence fence) throws IOException {
         Path run = new Path(path);
-        return RunDirectory.open(TaskHadoop.configuration(), run.getParent().toString(), run.getName());
+        return RunDirectory.open(
+                fence.copiedInto(TaskHadoop.configuration()), run.getParent().toString(), run.getName());
     }
 }

@@ -12,7 +12,7 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.engine.SparkDefaults;
-import org.quorumsgd.files.Scratch;
+import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
 import org.quorumsgd.workload.TableSession;
@@ -40,6 +40,7 @@ public final class SparkApplication implements AutoCloseable {
     private @Nullable JavaSparkContext context;
     private @Nullable Interruption interruption;
     private @Nullable ExecutorTimeout timeout;
+    private @Nullable WriterLock lock;
     private boolean trained;
     private boolean outputIsShared;
 
@@ -86,16 +87,30 @@ public final class SparkApplication implements AutoCloseable {
         }
     }
 
+    /**
+     * Makes this application the only writer of its directory, until it is closed. A command that resumes calls this before it looks at that.
+     *
+     * @param name the id, or what the nights of a batch have in common
+     */
+    public WriterLock lock(String name) throws IOException {
+        if (lock == null) {
+            lock = WriterLock.take(hadoop, output.orElseThrow(), name, id);
+        }
+        return lock;
+    }
+
     /** Trains in the context. From now on, a signal stops training after the current round instead of ending the process. */
     public <E extends Exception> ExitCode train(RunConsole console, Training<E> training) throws IOException, E {
+        WriterLock held = lock(id);
         Interruption signals = new Interruption();
         interruption = signals;
         JavaSparkContext started = context();
         trained = true;
-        try (Scratch scratch = Scratch.of(hadoop, output.orElseThrow(), id)) {
-            return training.run(new RunLauncher(started, signals, console, scratch));
-        } catch (InvalidInputException e) {
-            trained = false;
+        try {
+            return training.run(new RunLauncher(started, signals, console, held.scratch()));
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            held.explain(e);
+            trained = !(e instanceof InvalidInputException);
             throw e;
         }
     }
@@ -153,6 +168,7 @@ public final class SparkApplication implements AutoCloseable {
             logs.discard();
         }
         try (Interruption last = interruption;
+                WriterLock afterAllWrites = lock;
                 EventLogs afterTheContext = logs;
                 JavaSparkContext first = context;
                 ExecutorTimeout beforeTheContext = timeout) {

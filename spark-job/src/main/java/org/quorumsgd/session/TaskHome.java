@@ -1,16 +1,12 @@
 package org.quorumsgd.session;
 
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.hadoop.fs.Path;
-import org.apache.spark.TaskContext;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.quorumsgd.driver.Computing;
 import org.quorumsgd.engine.DriverLink;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.files.WriterMark;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.sharding.Residents;
 
@@ -22,7 +18,7 @@ record TaskHome(Map<String, Object> cluster) implements Home {
     }
 
     @Override
-    public Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage, Residents residents) {
+    public Ensembles ensembles(JobLabels labels, PlannedRun plan, Residents residents) {
         return new PackedEnsembles(DriverLink::post, labels, plan.experiment());
     }
 
@@ -39,19 +35,6 @@ record TaskHome(Map<String, Object> cluster) implements Home {
     @Override
     public void post(SparkListenerEvent event) {
         DriverLink.post(event);
-    }
-
-    @Override
-    public Runnable claim(RunDirectory directory, boolean resumed) throws IOException {
-        TaskContext task = TaskContext.get();
-        WriterMark mark = WriterMark.claim(
-                directory,
-                String.valueOf(cluster.get("application_id")),
-                task.taskAttemptId(),
-                task.attemptNumber() > 0,
-                System::nanoTime);
-        directory.writeOnlyWith(mark);
-        return mark::release;
     }
 
     /** The driver does, which knows whom to tell. */

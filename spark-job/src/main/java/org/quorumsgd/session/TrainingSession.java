@@ -127,7 +127,6 @@ final class TrainingSession {
             throw e;
         } finally {
             interruption.setUnsaved(false);
-            directory.clearLineage();
         }
     }
 
@@ -173,7 +172,7 @@ final class TrainingSession {
     }
 
     private ExitCode train(Interruption interruption) throws IOException {
-        Ensembles inSpark = home.ensembles(labels(), plan, directory.lineage(), restarts.residents);
+        Ensembles inSpark = home.ensembles(labels(), plan, restarts.residents);
         TrainingRun.Outcome outcome;
         TrainingLoop loop;
         try (Exchange exchange = Exchange.begin(

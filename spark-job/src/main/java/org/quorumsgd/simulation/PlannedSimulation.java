@@ -71,11 +71,11 @@ public record PlannedSimulation(
     }
 
     public ExitCode launch(RunLauncher launcher, Instant start, Consumer<String> console) throws IOException {
-        if (request.resumes()) {
-            UnbegunRun.clear(hadoop, request.output(), request.id());
-        }
-        RunDirectory directory =
-                before.isPresent() ? existingDirectory() : RunDirectory.create(hadoop, request.output(), request.id());
+        RunDirectory directory = before.isPresent()
+                ? existingDirectory()
+                : request.resumes()
+                        ? UnbegunRun.orNew(hadoop, request.output(), request.id())
+                        : RunDirectory.create(hadoop, request.output(), request.id());
         return new SimulationRun(launcher.context(), model, directory, request.id(), start, console)
                 .run(launcher.interruption());
     }

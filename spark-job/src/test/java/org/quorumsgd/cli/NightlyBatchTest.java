@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.files.BatchLock;
+import org.quorumsgd.files.WriterLock;
 
 /** {@code batch --date}: one batch a night, compared with the night before, and somebody is told. */
 final class NightlyBatchTest {
@@ -55,7 +54,7 @@ final class NightlyBatchTest {
                         "coupling.gain=2,seed=2");
         assertThat(directory.resolve("cells/batch=grid/night=2026-11-21/batch.parquet"))
                 .hasSameBinaryContentAs(directory.resolve("grid-2026-11-21/batch.parquet"));
-        assertThat(directory.resolve(".grid.lock")).doesNotExist();
+        assertThat(directory).isDirectoryNotContaining("glob:**/.grid.*");
 
         InProcess again = InProcess.run(tonight.toArray(String[]::new));
         assertThat(again.exitCode()).isZero();
@@ -153,7 +152,8 @@ final class NightlyBatchTest {
 
     @Test
     void twoNightsAreNotDoneAtOnce() throws IOException {
-        try (BatchLock lastNight = BatchLock.take(new Configuration(), directory.toString(), "grid", Instant.now())) {
+        try (WriterLock lastNight =
+                WriterLock.take(new Configuration(), directory.toString(), "grid", "grid-2026-11-20")) {
             InProcess refused = InProcess.run(
                     "batch",
                     configuration.toString(),
@@ -167,11 +167,11 @@ final class NightlyBatchTest {
             assertThat(refused.err())
                     .singleElement()
                     .asString()
-                    .startsWith("Invalid batch: grid is being run by process "
+                    .startsWith("Invalid batch: grid is being written by process "
                             + ProcessHandle.current().pid() + " on ");
             assertThat(directory.resolve("grid-2026-11-21")).doesNotExist();
         }
-        assertThat(directory.resolve(".grid.lock")).doesNotExist();
+        assertThat(directory).isDirectoryNotContaining("glob:**/.grid.*");
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import javax.tools.ToolProvider;
+import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.files.BatchLock;
+import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.RunStatus;
@@ -35,7 +35,7 @@ final class ObjectStoreIT {
     private static final String RUNS = ObjectStore.BUCKET + "/runs";
     private static final int MOST_KILLS_A_RUN = 8;
     /** That change the store, of the few hundred of a run. */
-    private static final int MOST_REQUESTS = 80;
+    private static final int MOST_REQUESTS = 160;
 
     @TempDir
     private static Path directory;
@@ -101,19 +101,21 @@ final class ObjectStoreIT {
         try {
             for (int time = 0; time < 5; time++) {
                 CyclicBarrier together = new CyclicBarrier(2);
-                Callable<List<BatchLock>> take = () -> {
+                Callable<List<WriterLock>> take = () -> {
+                    Configuration hadoop = store.hadoop();
+                    hadoop.set(WriterLock.TIMEOUT, "5");
                     together.await();
                     try {
-                        return List.of(BatchLock.take(store.hadoop(), RUNS, "grid", Instant.now()));
+                        return List.of(WriterLock.take(hadoop, RUNS, "grid", "grid"));
                     } catch (InvalidInputException another) {
                         return List.of();
                     }
                 };
-                List<BatchLock> taken = new ArrayList<>();
-                for (Future<List<BatchLock>> each : threads.invokeAll(List.of(take, take))) {
+                List<WriterLock> taken = new ArrayList<>();
+                for (Future<List<WriterLock>> each : threads.invokeAll(List.of(take, take))) {
                     taken.addAll(each.get());
                 }
-                taken.forEach(BatchLock::close);
+                taken.forEach(WriterLock::close);
                 assertThat(taken).hasSize(1);
             }
         } finally {
@@ -134,7 +136,7 @@ final class ObjectStoreIT {
                         .exitCode())
                 .isZero();
         List<String> names = store.copyOf(RUNS + "/undisturbed").names();
-        Path classes = compiled("KilledAtRequest");
+        Path classes = compiled(directory, "KilledAtRequest");
         int struck = 0;
         for (int run = 0; struck < kills; run++) {
             String id = "killed-" + run;
@@ -180,21 +182,27 @@ final class ObjectStoreIT {
                 .noneMatch(name -> name.startsWith(".") || name.startsWith("checkpoints"));
     }
 
-    private static JobProcess train(Path configuration, String id, Path classes, int killedAt) throws IOException {
+    private static JobProcess train(Path configuration, String id, Path classes, int killedAt) {
+        List<String> command = new ArrayList<>(List.of("env", "KILLED_AT=" + killedAt));
+        command.addAll(submission(directory, store, classes));
+        command.addAll(List.of("train", configuration.toString(), "--out", RUNS, "--run-id", id, "--resume"));
+        return JobProcess.start(directory, command.toArray(String[]::new));
+    }
+
+    /** Returns spark-submit for a job whose requests to the store pass {@code KilledAtRequest}. */
+    static List<String> submission(Path directory, ObjectStore store, Path classes, String... more) {
         List<Path> path = new ArrayList<>(ObjectStore.client());
         path.add(classes);
         List<String> options = new ArrayList<>(JobProcess.localOptions(path.toArray(Path[]::new)));
         store.settings().forEach((key, value) -> options.addAll(List.of("--conf", key + "=" + value)));
         options.addAll(List.of("--conf", "spark.hadoop.fs.s3a.audit.enabled=true"));
         options.addAll(List.of("--conf", "spark.hadoop.fs.s3a.audit.request.handlers=KilledAtRequest"));
-        List<String> command = new ArrayList<>(List.of("env", "KILLED_AT=" + killedAt));
-        command.addAll(JobProcess.submission(directory, "local[2]", options));
-        command.addAll(List.of("train", configuration.toString(), "--out", RUNS, "--run-id", id, "--resume"));
-        return JobProcess.start(directory, command.toArray(String[]::new));
+        options.addAll(List.of(more));
+        return JobProcess.submission(directory, "local[2]", options);
     }
 
     /** A class that needs the store's client. */
-    private static Path compiled(String name) throws IOException {
+    static Path compiled(Path directory, String name) throws IOException {
         Path classes = Files.createDirectory(directory.resolve("classes"));
         String path = ObjectStore.client().stream().map(Path::toString).collect(Collectors.joining(":"));
         int code = ToolProvider.getSystemJavaCompiler()

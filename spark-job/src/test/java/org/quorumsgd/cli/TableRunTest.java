@@ -153,7 +153,7 @@ final class TableRunTest {
             assertThat(summary.testMeasures().get("r2"))
                     .isCloseTo(1 - requireNonNull(summary.testError()), within(1e-12));
         }
-        assertThat(directory.resolve("runs")).isDirectoryNotContaining("glob:**.rows");
+        assertThat(directory.resolve("runs")).isDirectoryNotContaining("glob:**.scratch");
     }
 
     @Test

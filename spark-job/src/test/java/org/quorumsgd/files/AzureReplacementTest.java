@@ -69,7 +69,7 @@ final class AzureReplacementTest {
     private boolean write(Path file, String text, int steps) throws IOException {
         azure.stepsLeft = steps;
         try {
-            AtomicFile.write(azure, file, out -> out.write(text.getBytes(UTF_8)));
+            AtomicFile.write(azure, file, Fence.NONE, out -> out.write(text.getBytes(UTF_8)));
             return true;
         } catch (Killed e) {
             return false;

@@ -96,15 +96,18 @@ class RunDirectoryTest {
 
     @Test
     void whatADriverLeftThatWasKilledBeforeTheManifestIsInNobodysWay() throws IOException {
-        Files.createDirectories(temporary.resolve("begun/.lineage/1"));
+        Files.createDirectories(temporary.resolve("begun"));
         Files.createFile(temporary.resolve("begun/.manifest.json." + UUID.randomUUID() + ".tmp"));
         Path notes = Files.createFile(
                 Files.createDirectories(temporary.resolve("notes")).resolve("notes.txt"));
 
-        UnbegunRun.clear(hadoop, temporary.toString(), "begun");
-        UnbegunRun.clear(hadoop, temporary.toString(), "notes");
+        try (WriterLock lock = WriterLock.take(hadoop, temporary.toString(), "begun", "begun")) {
+            UnbegunRun.orNew(hadoop, temporary.toString(), "begun").write(manifest());
+        }
 
-        assertThat(temporary.resolve("begun")).doesNotExist();
+        assertThat(temporary.resolve("begun").toFile().list()).containsExactly("manifest.json");
+        assertThatThrownBy(() -> UnbegunRun.orNew(hadoop, temporary.toString(), "notes"))
+                .isInstanceOf(InvalidInputException.class);
         assertThat(notes).exists();
     }
 
@@ -221,8 +224,8 @@ class RunDirectoryTest {
         FileSystem checksummed = FileSystem.getLocal(hadoop);
         var file = new org.apache.hadoop.fs.Path(temporary.resolve("f").toUri());
 
-        AtomicFile.write(checksummed, file, out -> out.write("old".getBytes(StandardCharsets.UTF_8)));
-        AtomicFile.write(checksummed, file, out -> out.write("new".getBytes(StandardCharsets.UTF_8)));
+        AtomicFile.write(checksummed, file, Fence.NONE, out -> out.write("old".getBytes(StandardCharsets.UTF_8)));
+        AtomicFile.write(checksummed, file, Fence.NONE, out -> out.write("new".getBytes(StandardCharsets.UTF_8)));
 
         assertThat(temporary.resolve("f")).hasContent("new");
     }

@@ -10,7 +10,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.Interruption;
-import org.quorumsgd.files.Scratch;
+import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
 import org.quorumsgd.plan.Request;
@@ -61,8 +61,9 @@ public final class WholeRunContender implements Contender {
 
     private void train() throws IOException {
         PlannedRun run = Planner.withoutGpuCheck(hadoop).plan(Request.of(configuration, output, "run-" + runs++));
-        try (Scratch scratch = run.scratch()) {
-            new RunLauncher(context, Interruption.never(), RunConsole.silent(), scratch).launch(run, Instant.now());
+        try (WriterLock lock = WriterLock.take(hadoop, output, run.id(), run.id())) {
+            new RunLauncher(context, Interruption.never(), RunConsole.silent(), lock.scratch())
+                    .launch(run, Instant.now());
         }
         testError = run.existingDirectory().summary().map(Summary::testError).orElseThrow();
     }

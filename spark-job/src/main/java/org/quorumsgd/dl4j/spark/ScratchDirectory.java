@@ -9,6 +9,7 @@ import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerApplicationEnd;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.files.PrivateDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,7 @@ final class ScratchDirectory {
             Path wanted = new Path(folder, UUID.randomUUID().toString());
             FileSystem files = wanted.getFileSystem(context.hadoopConfiguration());
             Path made = files.makeQualified(wanted);
+            PrivateDirectory.makeInTemporary(files, made, parent != null ? "exportDirectory" : "hadoop.tmp.dir");
             context.sc().addSparkListener(new SparkListener() {
                 @Override
                 public void onApplicationEnd(SparkListenerApplicationEnd end) {

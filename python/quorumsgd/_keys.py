@@ -35,6 +35,7 @@ class Keywords(TypedDict, total=False):
     shuffle: str | None
     behaviour: int | None
     start_from: str | None
+    start_from_unfinished: bool | None
     coupling_gain: float | None
     coupling_period: int | None
     coupling_period_rule: str | None
@@ -196,6 +197,7 @@ KEYS = (
     Key("shuffle", "shuffle", str, "auto", False, "How the rows of a table are ordered in each epoch: stored keeps a permutation in up to 12 bytes of heap per row; auto does the same for up to 67,108,864 rows of all agents together, and above that computes another permutation that needs no memory; blocks shuffles blocks of 32,768 rows and the rows within each, for rows that do not fit into memory, and is what auto means for a new run of a preset on more than 1 GiB of rows. A resumed run keeps the value that it started with. Allowed: one of auto, stored, blocks."),
     Key("behaviour", "behaviour", int, 7, False, "Version of the decisions that no other key describes, such as how rows are split. A run keeps the version that it started with, and 1 repeats runs whose manifest names none. Allowed: a whole number from 1 to 7."),
     Key("start.from", "start_from", str, None, False, "Warm start: the directory of a finished run, whose model replaces start = common. In batch --date, last-night finds the run. Parameter tensors, columns, classes and labels are matched by name. Allowed: null or a path."),
+    Key("start-from-unfinished", "start_from_unfinished", bool, False, False, "Whether start.from may name a run that was interrupted, stopped or has diverged. Allowed: true or false."),
     Key("coupling.gain", "coupling_gain", float, 1.0, False, "Coupling gain k. An exchange moves an agent towards the quorum variable by the fraction alpha = k x the agents' smallest learning rate, or the initial one in steered rounds. Unit: 1 / learning rate. Allowed: a finite number >= 0."),
     Key("coupling.period", "coupling_period", int, None, True, "Number tau of local steps per round or, in asynchronous training, between an agent's exchanges. Unit: local steps. Allowed: a whole number >= 1 and < 2^31."),
     Key("coupling.period-rule", "coupling_period_rule", str, None, True, "How the steps are divided among the rounds, whose mean length stays coupling.period: equally (fixed), by the inverse square of the learning rate (quadratic), or by the agents' measured spread, which then also scales the outer step (spread). With steered, rounds begin short and grow up to coupling.period while the training loss improves and, with a gain, the spread is small. steered-fixed steers everything but their length. Allowed: one of fixed, quadratic, spread, steered, steered-fixed."),

@@ -23,7 +23,16 @@ from typing import Any
 _LOG = logging.getLogger(__name__)
 _VARIABLES = ("MLFLOW_TRACKING_URI", "MLFLOW_EXPERIMENT_NAME", "MLFLOW_EXPERIMENT_ID", "MLFLOW_RUN_ID")
 
-_MODEL = ("model.json", "preparation.json", "conda.yaml", "python_env.yaml", "requirements.txt", "MLmodel")
+_MODEL = (
+    "model.json",
+    "preparation.json",
+    "checksums.json",
+    "quorum_usable_1.py",
+    "conda.yaml",
+    "python_env.yaml",
+    "requirements.txt",
+    "MLmodel",
+)
 # The files of each kind of model. The first one tells the kind.
 _KINDS = (
     ("serving.onnx", "quorum_serving.py", *(f"quorum_serving_{version}.py" for version in (2, 3, 4, 5))),

@@ -1,4 +1,4 @@
-"""Lets only a finished and intact model be used. It is also MLflow's loader of a run's ONNX model, and so needs no Quorum."""
+"""Lets only a finished and intact model be used. MLflow loads ONNX models with a copy, so it imports no Quorum."""
 
 from __future__ import annotations
 

@@ -70,7 +70,7 @@ def test_mlflow_loads_a_model_after_that_of_an_earlier_release(spark, tmp_path, 
     sized = rows.selectExpr("if(label > 0, '2.50', 'large') size", "label")
     assert_served_alike(QuorumRegressor(features_col=["size"], **SMALL).fit(sized), sized, tmp_path, monkeypatch)
 
-    assert "loader_module: quorum_serving_5\n" in (tmp_path / "run/MLmodel").read_text()
+    assert "loader_module: quorum_usable_1\n" in (tmp_path / "run/MLmodel").read_text()
     loader = (tmp_path / "run/quorum_serving_5.py").read_bytes()
     assert hashlib.sha256(loader).hexdigest().startswith("c061bffe2831"), "a new format needs a new name"
     for released in ("quorum_serving.py", "quorum_serving_2.py", "quorum_serving_4.py"):

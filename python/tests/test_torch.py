@@ -76,9 +76,7 @@ def test_a_killed_worker_an_exception_and_a_resume_end_with_the_undisturbed_hash
     assert "The run night was resumed after round 6." in capsys.readouterr().out
     assert resumed.summary["quorum_sha256"] == trained.summary["quorum_sha256"]
     assert resumed.run_file("model.safetensors") == trained.run_file("model.safetensors")
-    # The manual tells a retried job to look for these words.
-    with pytest.raises(InvalidInputError, match="expected a run that has not finished"):
-        estimator.fit(rows)
+    assert estimator.fit(rows).run_file("manifest.json") == resumed.run_file("manifest.json")
 
 
 @pytest.mark.cpu_only

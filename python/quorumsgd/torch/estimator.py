@@ -108,6 +108,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         Whether a model with hidden state is rejected. A stated True also rejects nondeterministic operators on a GPU.
     resume : str, optional
         The name of a run in `output_dir`. It is continued from its newest checkpoint, or started if it does not exist.
+        A finished one gives its model. Other rows, settings or functions are refused.
     progress : bool, optional
         Whether fit shows a progress bar. By default it does in a terminal and in a notebook.
     **keys

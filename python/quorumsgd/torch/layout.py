@@ -44,6 +44,23 @@ class DeviceMemory(TypedDict):
     totalBytes: int
 
 
+class _Named(TypedDict):
+    function: str
+    name: str
+
+
+class Trait(_Named, total=False):
+    text: str
+    numbers: list[float]
+
+
+class Fingerprint(TypedDict):
+    device: str
+    kernels: str
+    training: list[Trait]
+    result: list[Trait]
+
+
 class Findings(TypedDict):
     layout: Layout
     versions: dict[str, str]
@@ -69,3 +86,4 @@ class Findings(TypedDict):
     traits: dict[str, Any]
     embeddings: list[str]
     warnings: list[str]
+    fingerprint: Fingerprint

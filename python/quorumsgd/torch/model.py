@@ -9,9 +9,11 @@ from typing import TYPE_CHECKING, Any
 from pyspark.ml import Model
 from pyspark.sql import DataFrame
 
+from quorumsgd.errors import InvalidInputError
 from quorumsgd.params import declare, with_aliases
 from quorumsgd.results import RunResults
-from quorumsgd.torch.stage import TorchStage, calling
+from quorumsgd.torch.stage import Reader, TorchStage, calling
+from quorumsgd.usable import Files
 
 if TYPE_CHECKING:
     import torch
@@ -36,7 +38,7 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
         """Returns a new plain module with the trained values, on the CPU and in evaluation mode."""
         from quorumsgd.torch.saved import restore
 
-        return restore(self._required_file)
+        return restore(self._files())
 
     def save_pretrained(self, path: str | os.PathLike[str], *, merge: bool = True) -> None:
         """Writes a model of `from_transformers` with its configuration and tokenizer to a local directory.
@@ -46,7 +48,10 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
         """
         from quorumsgd.torch.saved import save_pretrained
 
-        save_pretrained(self._required_file, path, merge=merge)
+        save_pretrained(self._files(), path, merge=merge)
+
+    def _files(self) -> Files:
+        return Files(self.run_file, "run", InvalidInputError)
 
     def run_file(self, name: str) -> bytes | None:
         if copy := self._run.localCopy(name):
@@ -72,6 +77,16 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
             self._run.write(path)
 
     @classmethod
-    def _restored(cls, path: str, params: dict[str, Any]) -> QuorumTorchModel:
+    def load(cls, path: str | os.PathLike[str], *, unfinished: bool = False) -> QuorumTorchModel:
+        """Loads a saved model, or that of a finished run.
+
+        `unfinished=True` also opens what an interrupted, stopped or diverged run has saved.
+        """
+        model: QuorumTorchModel = Reader(cls, unfinished=unfinished).load(os.fspath(path))
+        return model
+
+    @classmethod
+    def _restored(cls, path: str, params: dict[str, Any], *, unfinished: bool = False) -> QuorumTorchModel:
         with calling() as package:
-            return cls(package.PythonRun.load(path)).setParams(**params)
+            load = package.PythonRun.loadUnfinished if unfinished else package.PythonRun.load
+            return cls(load(path)).setParams(**params)

@@ -1,40 +1,45 @@
 """Rebuilds the trained module of a run."""
 
 import json
+import math
 import os
 import random
-from collections.abc import Callable
-from pathlib import Path
+from typing import Any
 
 import numpy as np
 import torch
 
+from quorumsgd.errors import InvalidInputError
 from quorumsgd.torch import live_classes, since
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
+from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.usable import Files, files_in, locate
 
 _VERSIONS = (1, 2, 3)
+_WEIGHTS = "model.safetensors"
 
 
-def load_module(run: str | os.PathLike[str]) -> torch.nn.Module:
+def load_module(run: str | os.PathLike[str], *, unfinished: bool = False) -> torch.nn.Module:
     """Returns the trained module of a run's local directory, on the CPU and in evaluation mode. It needs no Spark.
 
-    This executes the run's Python code, so open only runs that you trust.
+    This executes the run's Python code, so open only runs that you trust. `unfinished=True` also opens what an
+    interrupted, stopped or diverged run has saved.
     """
-    return restore(lambda name: Path(run, name).read_bytes())
+    return restore(files_in(locate(run, InvalidInputError, unfinished=unfinished), InvalidInputError))
 
 
-def restore(read: Callable[[str], bytes]) -> torch.nn.Module:
-    """Does the same with a function that reads the run's files."""
-    module = restore_definition(read).module
-    behaviour = json.loads(read("python.json"))["layout"].get("behaviour", 1)
+def restore(files: Files) -> torch.nn.Module:
+    """Does the same with the run's files."""
+    module = restore_definition(files).module
+    behaviour = files.json("python.json")["layout"].get("behaviour", 1)
     return _uncompiled(module) if behaviour >= since.UNCOMPILED_MODULES else module
 
 
-def save_pretrained(read: Callable[[str], bytes], path: str | os.PathLike[str], *, merge: bool) -> None:
+def save_pretrained(files: Files, path: str | os.PathLike[str], *, merge: bool) -> None:
     """Writes a Hugging Face model with its configuration and its tokenizer."""
-    definition = restore_definition(read)
+    definition = restore_definition(files)
     definition.adapter.save_pretrained(_uncompiled(definition.module), os.fspath(path), merge=merge)
 
 
@@ -48,14 +53,16 @@ def _uncompiled(module: torch.nn.Module) -> torch.nn.Module:
     return module
 
 
-def restore_definition(read: Callable[[str], bytes]) -> Definition:
+def restore_definition(files: Files) -> Definition:
     """Returns the trained module together with its functions."""
-    saved = json.loads(read("python.json"))
+    files.read("python.json")
+    saved = files.json("python.json")
     if saved["version"] not in _VERSIONS:
         raise RejectedError("version of python.json", saved["version"], "1, 2 or 3; a later Quorum reads it")
     code, layout = saved["code"], saved["layout"]
     run = Run(layout.get("behaviour") or 1, layout.get("shapes"), layout.get("blueprint"))
-    content = read("model.pkl") if code.endswith(".pkl") else read("model.py") if ".py:" in code else b""
+    content = files.read("model.pkl") if code.endswith(".pkl") else files.read("model.py") if ".py:" in code else b""
+    weights = _weights(files, layout)
     generators = random.getstate(), np.random.get_state(), torch.get_rng_state()
     try:
         with live_classes.restored():
@@ -66,12 +73,31 @@ def restore_definition(read: Callable[[str], bytes]) -> Definition:
         torch.set_rng_state(generators[2])
     module = definition.module
     require_layout(module, layout)
-    weights = read("model.safetensors")
-    data = 8 + int.from_bytes(weights[:8], "little")
-    header = json.loads(weights[8:data])
-    for name, tensor in tensors(module).items():
-        if name in header:
-            values = torch.tensor(np.frombuffer(weights, "<f4", tensor.numel(), data + header[name]["data_offsets"][0]))
-            tensor.detach().copy_((values if tensor.is_floating_point() else values.round()).view(tensor.shape))
+    found = tensors(module)
+    for name, saved_values in weights.items():
+        tensor, values = found[name], torch.tensor(saved_values)
+        tensor.detach().copy_((values if tensor.is_floating_point() else values.round()).view(tensor.shape))
     module.eval()
     return definition
+
+
+def _weights(files: Files, layout: Layout) -> dict[str, np.ndarray[Any, Any]]:
+    """Returns the values of all tensors that training has exchanged, by their names."""
+    content, values = files.read(_WEIGHTS), {}
+    data = 8 + int.from_bytes(content[:8], "little")
+    try:
+        header = json.loads(content[8:data])
+        for tensor in layout["parameters"] + layout["buffers"]:
+            name, shape = tensor["name"], tensor["shape"]
+            if name not in header or (header[name]["dtype"], header[name]["shape"]) != ("F32", shape):
+                raise LookupError(f"no tensor {name} of the shape {shape}")
+            values[name] = np.frombuffer(content, "<f4", math.prod(shape), data + header[name]["data_offsets"][0])
+    except (LookupError, ValueError, TypeError, RecursionError) as error:
+        cause = str(error) if type(error) is LookupError else "damaged"
+        raise files.invalid(_WEIGHTS, cause, "the file that training wrote") from None
+    # Without checksums, the summary has the hash of the parameters, unless it is that of a first model.
+    is_described = files.find("checksums.json") is None and files.find("first/manifest.json") is None
+    if is_described and (expected := files.json("summary.json").get("quorum_sha256")):
+        length = sum(values[tensor["name"]].nbytes for tensor in layout["parameters"])
+        files.require_hash(_WEIGHTS, memoryview(content)[data : data + length], expected)
+    return values

@@ -2,7 +2,6 @@
 
 import base64
 import inspect
-import json
 import threading
 from pathlib import Path
 from typing import Any
@@ -18,22 +17,22 @@ from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.saved import restore_definition
 from quorumsgd.torch.trial import joined
 from quorumsgd.torch.vectors import Flat
+from quorumsgd.usable import files_in, locate
 
 
 class Model:
     """The model that a file python.json describes, on the CPU."""
 
     def __init__(self, path: str) -> None:
-        run = Path(path).parent
-        saved = json.loads(Path(path).read_bytes())
+        files = files_in(locate(Path(path).parent))
+        definition, saved = restore_definition(files), files.json("python.json")
         layout = saved["layout"]
-        definition = restore_definition(lambda name: (run / name).read_bytes())
         self._network = Network(definition, layout, torch.device("cpu"))
         parameters, buffers = (Flat(joined(definition.module, layout[kind])) for kind in ("parameters", "buffers"))
         self._network.load(parameters, buffers, training=False)
         self._schema = pa.ipc.open_stream(base64.b64decode(saved["schema"])).schema
         self._inputs: list[str] = layout["inputs"]
-        self._zone: str = json.loads((run / "reading.json").read_bytes())["zone"]
+        self._zone: str = files.json("reading.json")["zone"]
         self._lock = threading.Lock()
 
     def get_raw_model(self) -> torch.nn.Module:

@@ -68,7 +68,7 @@ class TorchStage(KeywordParams, HasPredictionCol, MLReadable[Any], MLWritable):
 
     @classmethod
     def read(cls) -> MLReader[Any]:
-        return _Reader(cls)
+        return Reader(cls)
 
     def save(self, path: str | os.PathLike[str]) -> None:
         """Saves the stage on any Hadoop file system. `write().overwrite().save(path)` replaces an earlier one."""
@@ -76,7 +76,7 @@ class TorchStage(KeywordParams, HasPredictionCol, MLReadable[Any], MLWritable):
 
     @classmethod
     def load(cls: type[S], path: str | os.PathLike[str]) -> S:
-        """Loads a saved stage. A model also opens from the directory of a run, even of an interrupted one."""
+        """Loads a saved stage."""
         stage: S = cls.read().load(os.fspath(path))
         return stage
 
@@ -91,17 +91,17 @@ class _Writer(MLWriter):
         self._stage._save_data(path)
 
 
-class _Reader(MLReader[Any]):
-    def __init__(self, kind: type[TorchStage]) -> None:
+class Reader(MLReader[Any]):
+    def __init__(self, kind: type[TorchStage], **options: bool) -> None:
         super().__init__()
-        self._kind = kind
+        self._kind, self._options = kind, options
 
     def load(self, path: str) -> Any:
         with calling() as package:
             if issubclass(self._kind, Model) and not package.PythonRun.isSavedStage(path):
-                return self._kind._restored(path, {})
+                return self._kind._restored(path, {}, **self._options)
         name = f"{self._kind.__module__}.{self._kind.__name__}"
         metadata = DefaultParamsReader.loadMetadata(path, self.sc)
         if metadata["class"] != name:
             raise InvalidInputError(f"Invalid stage in {path}: {metadata['class']} (expected {name})")
-        return self._kind._restored(path, metadata["paramMap"])._resetUid(metadata["uid"])
+        return self._kind._restored(path, metadata["paramMap"], **self._options)._resetUid(metadata["uid"])

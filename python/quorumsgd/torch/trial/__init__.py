@@ -34,7 +34,7 @@ from quorumsgd.torch.notes import Notes
 from quorumsgd.torch.position import Position
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
-from quorumsgd.torch.trial import exchanged, labels, memory, wrappers
+from quorumsgd.torch.trial import exchanged, fingerprint, labels, memory, wrappers
 from quorumsgd.torch.vectors import Flat, zeros
 
 
@@ -112,6 +112,7 @@ def run(
         reproducible &= not changed or state.same_bits(
             expected, _outputs(network, batches[1], position.reset(), buffers)
         )
+    of_loss = fingerprint.of_loss(network, sample, batch_size, label, position, reference.buffers, gradient)
     del gradient
     network.load(position.reset(), buffers, training=False)
     labels.describe_predictions(network, batches[0], label, layout)
@@ -131,6 +132,11 @@ def run(
     del reference, stepper  # The next step needs their memory.
     found = traits.of(network, position) | {"momentumGain": gain}
     network.load(position.reset(), buffers, training=False)
+    of_result = [
+        *fingerprint.numbers("model", "its start", network.views(position)),
+        *fingerprint.numbers("predict", "its result", [expected]),
+        *fingerprint.numbers("metrics", "their result", map(torch.tensor, metrics.values())),
+    ]
     return network, {
         "layout": layout,
         "versions": versions(),
@@ -157,6 +163,7 @@ def run(
         "traits": found,
         "embeddings": _embeddings(module),
         "warnings": [*definition.adapter.warnings, *of_optimizer, *filter(None, [failed_guess])],
+        "fingerprint": fingerprint.of(network, *((of_loss, of_result) if reproducible else ([], []))),
     }
 
 

@@ -112,6 +112,11 @@ public final class Keys {
             .text(
                     "Warm start: the directory of a finished run, whose model replaces start = common. In batch --date, last-night finds the run. Parameter tensors, columns, classes and labels are matched by name.");
 
+    public static final Key<Boolean> START_FROM_UNFINISHED = key("start-from-unfinished", flag(), false)
+            .text("Whether start.from may name a run that was interrupted, stopped or has diverged.")
+            .where(START_FROM, Optional::isPresent)
+            .free();
+
     public static final Key<Double> COUPLING_GAIN = key("coupling.gain", numberAtLeast(0), 1.0)
             .unit("1 / learning rate")
             .text(

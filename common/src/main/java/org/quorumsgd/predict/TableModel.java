@@ -18,7 +18,9 @@ import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordWriter;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ArchitectureJson;
+import org.quorumsgd.run.Checksums;
 import org.quorumsgd.run.DeliveredModel;
+import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.run.NightlyFiles;
 import org.quorumsgd.task.Task;
@@ -51,25 +53,40 @@ public final class TableModel {
      * Loads the directory of a finished run or of a saved Spark ML model, from any file system of {@code java.nio}, such as a zip file.
      * {@code NAME-last-good/LABEL} stands for the last good model of a nightly batch.
      *
-     * @throws InvalidInputException if it holds no model of the table preset
+     * @throws InvalidInputException if it holds no finished and intact model of the table preset
      */
     public static TableModel load(Path directory) throws IOException {
+        return load(directory, false);
+    }
+
+    /** Does the same with what an interrupted, stopped or diverged run has saved. */
+    public static TableModel loadUnfinished(Path directory) throws IOException {
+        return load(directory, true);
+    }
+
+    private static TableModel load(Path directory, boolean unfinished) throws IOException {
         Path link = directory.resolve(NightlyFiles.LINK);
         if (Files.exists(link)) {
-            return load(directory
-                    .toRealPath()
-                    .resolve(NightlyFiles.target(directory.toString(), Files.readAllBytes(link)))
-                    .normalize());
+            return load(
+                    directory
+                            .toRealPath()
+                            .resolve(NightlyFiles.target(directory.toString(), Files.readAllBytes(link)))
+                            .normalize(),
+                    unfinished);
         }
         if (Files.exists(directory.resolve(NightlyFiles.REFUSED))) {
             throw invalid(directory, NightlyFiles.NOT_REFUSED);
         }
         for (String inner : List.of("run", DeliveredModel.FINAL)) {
             if (Files.isDirectory(directory.resolve(inner))) {
-                return load(directory.resolve(inner));
+                return load(directory.resolve(inner), unfinished);
             }
         }
         Path manifest = directory.resolve("manifest.json");
+        if (Files.exists(manifest) && !unfinished) {
+            Manifest.fromJson(manifest.toString(), Files.readAllBytes(manifest))
+                    .requireDone(directory.toString(), "TableModel.loadUnfinished");
+        }
         if (Files.exists(manifest)
                 && !directory.endsWith(DeliveredModel.FIRST)
                 && new ObjectMapper()
@@ -101,6 +118,13 @@ public final class TableModel {
         Background background = Files.exists(rows)
                 ? Background.fromJson(rows.toString(), Files.readAllBytes(rows), preprocessing)
                 : null;
+        Path checksums = directory.resolve(Checksums.FILE);
+        if (Files.exists(checksums)) {
+            try (InputStream in = Files.newInputStream(file(directory, card.file()))) {
+                Checksums.fromJson(checksums.toString(), Files.readAllBytes(checksums))
+                        .verify(directory.toString(), card.file(), in);
+            }
+        }
         try (InputStream in = Files.newInputStream(file(directory, card.file()))) {
             return new TableModel(
                     new RowModel(

@@ -8,6 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.ClockName;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LaterKey;
 import org.quorumsgd.config.Secrets;
@@ -281,6 +283,19 @@ public record Manifest(
                 && kernels().size() <= 1
                 && !computing.containsKey(NONDETERMINISTIC)
                 && !ClockName.REAL.label().equals(configuration.get(Keys.CLOCK.name()));
+    }
+
+    /**
+     * Refuses the model of a run that is not done.
+     *
+     * @param option what opens it all the same
+     */
+    public void requireDone(String directory, String option) {
+        if (status != RunStatus.DONE) {
+            throw InvalidInputException.of("Invalid run directory: " + directory
+                    + " (expected a finished run; its status is "
+                    + status.name().toLowerCase(Locale.ROOT) + ", so resume it, or open it with " + option + ")");
+        }
     }
 
     /** Returns the kinds of native kernels that agents have computed with; each kind rounds differently. */

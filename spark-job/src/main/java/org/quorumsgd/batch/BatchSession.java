@@ -44,6 +44,9 @@ public final class BatchSession {
     /** That of the batch's report, once it is written. */
     private Optional<Comparison> comparison = Optional.empty();
 
+    /** Whether an earlier attempt has left nothing to train. */
+    private boolean wasDone;
+
     public BatchSession(BatchRequest request, SparkApplication application, PrintStream console) {
         this.request = request;
         this.batch = request.batch();
@@ -81,6 +84,11 @@ public final class BatchSession {
         }
         warnings.forEach(warning -> console.println(Notice.warning(warning)));
         comparison.map(Comparison::warnings).ifPresent(warnings::addAll);
+        if (wasDone) { // last, because a killed attempt may have left its models unpublished
+            for (PlannedRun run : plan.runs().values()) {
+                application.requireSameData(run);
+            }
+        }
         return new BatchNotification.End(exitCode, report.counts(), comparison, changes, report.failures(), warnings);
     }
 
@@ -109,6 +117,7 @@ public final class BatchSession {
             }
         }
         if (toDo.isEmpty() && toSimulate.isEmpty() && plan.untrainable().isEmpty()) {
+            wasDone = true;
             console.println("Batch " + request.id() + " is done; nothing to resume");
             BatchDirectory directory = BatchDirectory.open(hadoop, request.output(), request.id());
             if (directory.files().has(Report.FILE)) {

@@ -57,7 +57,7 @@ record RunToScore(SavedRun saved, Optional<String> note) {
         } else if (BatchRun.isIn(given)) {
             throw invalid(path, insteadOfBatch(given));
         }
-        SavedRun saved = SavedRun.open(path, hadoop, overrides);
+        SavedRun saved = SavedRun.openUnfinished(path, hadoop, overrides);
         return new RunToScore(saved, note(saved.directory()));
     }
 

@@ -153,6 +153,9 @@ final class ScoreCommand implements Callable<Integer> {
 
     private final PrintStream console = System.out;
 
+    @Option(names = "--unfinished", description = "Scores with what an interrupted, stopped or diverged run has saved.")
+    private boolean unfinished;
+
     @Override
     public Integer call() throws IOException {
         Optional<ScoreDestination> destination = destination();
@@ -166,7 +169,7 @@ final class ScoreCommand implements Callable<Integer> {
         RunToScore given = data == null
                 ? RunToScore.forTestRows(run, hadoop, overrides)
                 : RunToScore.forNewRows(run, hadoop, overrides);
-        SavedRun named = given.saved();
+        SavedRun named = unfinished ? given.saved() : given.saved().finished("--unfinished");
         // The final model has been trained on the run's test rows.
         SavedRun saved = data == null ? named.firstRun(overrides) : named.finalRun(overrides);
         given.note().ifPresent(note -> console.println("Note: " + note));

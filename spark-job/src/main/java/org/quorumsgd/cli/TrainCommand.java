@@ -103,6 +103,9 @@ final class TrainCommand implements Callable<Integer> {
                             : Request.of(given, output, id))
                     .replaying(Optional.ofNullable(replay));
             PlannedRun run = planner.plan(runOptions.resume() ? request.resuming() : request, problems);
+            if (run.isDone()) {
+                application.requireSameData(run);
+            }
             if (run.isComplete()) {
                 RunLauncher.finish(run);
                 console.println("Run " + run.id() + " is done; nothing to resume");

@@ -19,7 +19,7 @@ public final class FinalModelFiles {
 
     /** The files that describe a training. All others are its model. */
     private static final Pattern OF_TRAINING = Pattern.compile(
-            "(manifest|summary|evaluation|metrics|theory|mlflow|split|seen|held-out)\\.json|warnings\\..*|\\..*|delivered|.*\\.(csv|parquet|html|npy)");
+            "(manifest|summary|evaluation|metrics|theory|mlflow|split|seen|held-out|functions)\\.json|warnings\\..*|\\..*|delivered|.*\\.(csv|parquet|html|npy)");
 
     private FinalModelFiles() {}
 

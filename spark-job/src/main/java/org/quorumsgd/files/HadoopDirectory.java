@@ -14,6 +14,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.quorumsgd.export.Destination;
 import org.quorumsgd.report.Directory;
+import org.quorumsgd.run.Checksums;
 import org.quorumsgd.run.TableSchema;
 
 /** A directory on any Hadoop file system, which reports and exports are read from and written to. */
@@ -81,6 +82,13 @@ public final class HadoopDirectory implements Directory {
     @Override
     public InputStream open(String file) throws IOException {
         return AtomicFile.open(fileSystem, inside(file));
+    }
+
+    /** Returns those of the model in this directory. */
+    public Checksums checksums() throws IOException {
+        return has(Checksums.FILE)
+                ? Checksums.fromJson(path() + "/" + Checksums.FILE, read(Checksums.FILE))
+                : Checksums.NONE;
     }
 
     /** Returns the bytes of a file. */

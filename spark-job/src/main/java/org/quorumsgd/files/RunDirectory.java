@@ -8,7 +8,11 @@ import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -22,8 +26,10 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.WholeFile;
+import org.quorumsgd.run.Checksums;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.Summary;
@@ -206,6 +212,21 @@ public final class RunDirectory {
     /** Writes or replaces a whole file, such as model.zip; a reader never finds a part of it. */
     public void write(String name, Content content) throws IOException {
         AtomicFile.write(fileSystem, file(name), fence, content);
+    }
+
+    /** Writes or replaces files of the model, and then records their hashes. */
+    public void writeModel(Map<String, Content> files, Checksums others) throws IOException {
+        Checksums all = others;
+        for (Map.Entry<String, Content> file : files.entrySet()) {
+            MessageDigest digest = QuorumHash.sha256();
+            write(file.getKey(), out -> {
+                digest.reset(); // of an attempt that failed
+                file.getValue().writeTo(new DigestOutputStream(out, digest));
+            });
+            all = all.with(file.getKey(), HexFormat.of().formatHex(digest.digest()));
+        }
+        byte[] json = all.toJson();
+        write(Checksums.FILE, out -> out.write(json));
     }
 
     /** Writes or replaces a whole table as CSV. */

@@ -18,10 +18,12 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.files.SupersededException;
 import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
 import org.quorumsgd.plan.Request;
+import org.quorumsgd.python.Fingerprint;
 import org.quorumsgd.session.GuestTraining;
 
 /** One fit of any estimator. It trains as {@code quorum train} does, on a view of the rows that only this fit sees, and then cleans up. */
@@ -136,10 +138,10 @@ final class Fit {
     }
 
     private void complete(GuestTraining training, PlannedRun run, WriterLock lock) throws IOException {
-        if (run.isComplete()) {
-            throw InvalidInputException.of(
-                    "Invalid resume: " + id + " (expected a run that has not finished; QuorumTorchModel.load opens "
-                            + new Path(output(), id) + ")");
+        if (run.isComplete() && !run.existingDirectory().files().has(Fingerprint.FILE)) {
+            throw InvalidInputException.of("Invalid resume: " + id
+                    + " (expected a run that has recorded its functions; QuorumTorchModel.load opens "
+                    + new Path(output(), id) + ")");
         }
         if (isResumable && isKept()) {
             training.saveOnStop();
@@ -151,7 +153,7 @@ final class Fit {
                 throw new CancellationException();
             }
         } catch (Exception e) { // Spark's exceptions are checked but not declared
-            isLeftToResume = isResumable && hasCheckpoint();
+            isLeftToResume = isResumable && !(e instanceof SupersededException) && hasCheckpoint();
             throw e;
         }
         if (end != ExitCode.DONE) {

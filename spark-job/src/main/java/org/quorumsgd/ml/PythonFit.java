@@ -21,6 +21,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Setting;
+import org.quorumsgd.files.SupersededException;
 import org.quorumsgd.plan.FitRequest;
 import org.quorumsgd.plan.Request;
 import org.quorumsgd.python.PythonCode;
@@ -133,10 +134,12 @@ public final class PythonFit {
         return resumes ? request.resuming() : request;
     }
 
-    /** Returns the text of a failure that the user's code or its worker has caused, with Python's traceback; otherwise null. */
+    /** Returns the text of a failure that the user's code or its worker has caused, with Python's traceback, or of a takeover; otherwise null. */
     public static @Nullable String failure(Throwable thrown) {
         return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-                .filter(cause -> cause instanceof LostObjectiveException || cause instanceof InvalidInputException)
+                .filter(cause -> cause instanceof LostObjectiveException
+                        || cause instanceof InvalidInputException
+                        || cause instanceof SupersededException)
                 .map(Throwable::getMessage)
                 .findFirst()
                 .orElse(null);

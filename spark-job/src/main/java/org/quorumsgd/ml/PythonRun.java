@@ -37,8 +37,16 @@ public final class PythonRun {
         return read(path, hadoop());
     }
 
+    /** Does the same with a run that has ended early. */
+    public static PythonRun loadUnfinished(String path) throws IOException {
+        return of(SavedRun.openUnfinished(path, hadoop(), List.of()));
+    }
+
     static PythonRun read(String path, Configuration hadoop) throws IOException {
-        SavedRun evaluated = SavedRun.open(path, hadoop, List.of());
+        return of(SavedRun.openUnfinished(path, hadoop, List.of()).finished("unfinished=True"));
+    }
+
+    private static PythonRun of(SavedRun evaluated) throws IOException {
         SavedRun saved = evaluated.finalRun(List.of());
         LargeFiles large = new LargeFiles();
         return new PythonRun(TrainedModule.read(saved), saved.reading(), TrainedRun.filesOf(evaluated, large), large);

@@ -29,6 +29,7 @@ import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.predict.Background;
+import org.quorumsgd.python.Fingerprint;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.report.WarningsFile;
 import org.quorumsgd.run.DeliveredModel;
@@ -53,11 +54,14 @@ record TrainedRun(
         Map<String, byte[]> files)
         implements Serializable {
     private static final String SUMMARY = "summary.json";
+    private static final String SERVED = "serving.onnx";
     private static final String ROUNDS = "rounds.csv";
     private static final List<String> FIGURES =
             List.of(SUMMARY, ROUNDS, EvaluationReport.FILE, WarningsFile.NAME, "report.html");
     private static final Predicate<String> TO_CONTINUE =
-            name -> name.matches(".*\\.(json|safetensors)|model\\.(?!onnx).*") && !name.equals(Background.FILE);
+            name -> name.matches(".*\\.(json|safetensors)|model\\.(?!onnx).*")
+                    && !name.equals(Background.FILE)
+                    && !name.equals(Fingerprint.FILE);
     private static final String LABEL_TYPE = "label-type.txt";
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+(E-?\\d+)?)?");
 
@@ -69,6 +73,9 @@ record TrainedRun(
     static TrainedRun read(String directory, Configuration hadoop) throws IOException {
         SavedRun evaluated = SavedRun.open(directory, hadoop, List.of());
         SavedRun saved = evaluated.finalRun(List.of());
+        if (saved.directory().has(SERVED)) {
+            saved.verify(SERVED);
+        }
         return new TrainedRun(
                 saved.forNewRows().model(),
                 saved.reading().orElse(null),
@@ -86,7 +93,7 @@ record TrainedRun(
     static Map<String, byte[]> filesOf(SavedRun run, @Nullable LargeFiles large) throws IOException {
         SavedRun last = run.finalRun(List.of());
         SavedRun first = run.firstRun(List.of());
-        Map<String, byte[]> files = filesIn(last, name -> true, "", large);
+        Map<String, byte[]> files = filesIn(last, name -> !name.equals(Fingerprint.FILE), "", large);
         if (!first.directory().path().equals(last.directory().path())) {
             files.putAll(filesIn(run, FIGURES::contains, "", null));
             files.putAll(filesIn(first, TO_CONTINUE, DeliveredModel.FIRST + "/", large));

@@ -33,15 +33,19 @@ public final class MlflowModel {
     private static final String MLMODEL = "MLmodel";
     private static final String LOADER = "quorum_serving.py";
 
-    /** Python imports a module once, so MLflow loads a copy whose name has a version. Every change of the loader needs the next one. */
+    /** Python imports a module once, so MLflow loads a copy whose name has a version. Every change of the loader needs the next one, in {@code usable.py} too. */
     private static final String VERSIONED_LOADER = "quorum_serving_5";
+
+    /** The copy of {@code usable.py}, which checks an ONNX model before its loader opens it. It has a version for the same reason. */
+    private static final String CHECK = "quorum_usable_1";
 
     private static final String PYTHON = "3.12";
 
     private static final String TEMPLATE = """
             flavors:
             %s  python_function:
-            %s    data: %s
+                code: .
+                data: %s
                 env:
                   conda: conda.yaml
                   virtualenv: python_env.yaml
@@ -60,15 +64,24 @@ public final class MlflowModel {
     /** @param shape that of one image */
     static Map<String, ModelWriter> ofImages(List<Integer> shape, int classes) {
         Map<String, ModelWriter> files = environment(PYTHON, List.of("numpy", "onnx", "onnxruntime"));
+        files.put(CHECK + ".py", module("usable.py"));
         files.put(
                 MLMODEL,
                 text(describe(
                         "model.onnx",
-                        "mlflow.onnx",
+                        CHECK,
                         PYTHON,
                         tensor(OnnxModel.INPUT, shape),
                         tensor(OnnxModel.OUTPUT, List.of(classes)))));
         return files;
+    }
+
+    private static ModelWriter module(String name) {
+        return (out, parameters, statistics) -> {
+            try (InputStream in = MlflowModel.class.getResourceAsStream("/quorumsgd/" + name)) {
+                Objects.requireNonNull(in, name).transferTo(out);
+            }
+        };
     }
 
     private static List<?> tensor(String name, List<Integer> shape) {
@@ -115,8 +128,7 @@ public final class MlflowModel {
 
     private static String describe(String data, String loader, String python, List<?> inputs, List<?> outputs) {
         String onnx = data.endsWith(".onnx") ? "  onnx:\n    data: " + data + "\n" : "";
-        String code = loader.startsWith("mlflow.") ? "" : "    code: .\n";
-        return TEMPLATE.formatted(onnx, code, data, loader, python, quoted(inputs), quoted(outputs));
+        return TEMPLATE.formatted(onnx, data, loader, python, quoted(inputs), quoted(outputs));
     }
 
     /** Returns what writes each file, by the file's name. {@code MLmodel} comes last, because it names the others. */
@@ -130,11 +142,8 @@ public final class MlflowModel {
                         Members.of(architecture, parameters, statistics),
                         new ServingSchema(preprocessing, reading),
                         loss));
-        ModelWriter loader = (out, parameters, statistics) -> {
-            try (InputStream in = MlflowModel.class.getResourceAsStream("/quorumsgd/" + LOADER)) {
-                Objects.requireNonNull(in, LOADER).transferTo(out);
-            }
-        };
+        ModelWriter loader = module(LOADER);
+        files.put(CHECK + ".py", module("usable.py"));
         files.put(LOADER, loader);
         // Scripts may copy the loader by the names that earlier releases gave it.
         files.put("quorum_serving_" + new ServingSchema(preprocessing, reading).format() + ".py", loader);
@@ -169,7 +178,7 @@ public final class MlflowModel {
         for (int index = 0; index < schema.preprocessing().classes().size(); index++) {
             outputs.add(new Field(schema.probability(index), "float", true));
         }
-        return describe("serving.onnx", VERSIONED_LOADER, PYTHON, inputs, outputs);
+        return describe("serving.onnx", CHECK, PYTHON, inputs, outputs);
     }
 
     /** Returns JSON as a string of YAML. It is ASCII, because MLflow reads the file in the encoding of its locale. */

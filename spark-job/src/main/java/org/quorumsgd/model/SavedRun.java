@@ -62,20 +62,38 @@ public record SavedRun(
     private static final int USUAL_CLASSES = 10;
 
     /**
-     * Opens it.
+     * Opens a finished run. One that was refused after its training opens too, and {@link #finalRun} rejects it.
      *
      * @param overrides values of keys in place of the run's, each {@code KEY=VALUE}, such as where its data are by now
      * @throws InvalidInputException where it has no model that can be used
      */
     public static SavedRun open(String path, org.apache.hadoop.conf.Configuration hadoop, List<String> overrides)
             throws IOException {
+        return openUnfinished(path, hadoop, overrides).finished("score --unfinished");
+    }
+
+    /**
+     * Returns this run if it has finished.
+     *
+     * @param option what the user can do to open it all the same
+     */
+    public SavedRun finished(String option) throws IOException {
+        if (!directory.has(NightlyFiles.REFUSED)) {
+            Manifest.fromJson(MANIFEST, bytes(directory, MANIFEST)).requireDone(directory.path(), option);
+        }
+        return this;
+    }
+
+    /** Opens whatever model a run has saved, also if it has ended early. */
+    public static SavedRun openUnfinished(
+            String path, org.apache.hadoop.conf.Configuration hadoop, List<String> overrides) throws IOException {
         HadoopDirectory directory = HadoopDirectory.of(hadoop, path);
         Optional<String> linked = LastGoodLink.target(directory).map(Object::toString);
         if (linked.isPresent()) {
-            return open(linked.get(), hadoop, overrides);
+            return openUnfinished(linked.get(), hadoop, overrides);
         }
         if (!directory.has(MANIFEST) && directory.has(IN_STAGE + "/" + MANIFEST)) {
-            return open(directory.path() + "/" + IN_STAGE, hadoop, overrides);
+            return openUnfinished(directory.path() + "/" + IN_STAGE, hadoop, overrides);
         }
         if (!directory.exists() || !directory.has(MANIFEST)) {
             throw invalid(path, "a run with its " + MANIFEST);
@@ -133,7 +151,7 @@ public record SavedRun(
     /** Returns the run of this name in the directory, if there is one. */
     public Optional<SavedRun> inner(String name, List<String> overrides) throws IOException {
         return directory.has(name + "/" + MANIFEST)
-                ? Optional.of(open(path(name), hadoop, overrides))
+                ? Optional.of(openUnfinished(path(name), hadoop, overrides))
                 : Optional.empty();
     }
 
@@ -226,6 +244,7 @@ public record SavedRun(
 
     /** Returns the model in a form that can be sent to executors. */
     public TrainedModel model() throws IOException {
+        verify(card.file());
         NetworkLoss loss = loss();
         ModelFamily family = ModelFamily.of(this);
         family.requireBackend(configuration());
@@ -285,6 +304,16 @@ public record SavedRun(
 
     Input.Floats denseInput() {
         return Input.dense(inputs());
+    }
+
+    /** @throws InvalidInputException if a file of the model is missing, or is not the one that training wrote */
+    public void verify(String file) throws IOException {
+        if (!directory.has(file)) {
+            throw invalid(directory.path(), "its " + file);
+        }
+        try (InputStream in = directory.open(file)) {
+            directory.checksums().verify(directory.path(), file, in);
+        }
     }
 
     /** Returns the SHA-256 of a file in the run's directory. */

@@ -258,6 +258,7 @@ public final class Planner {
             RecordedRun.checkReplay(before.get().replays(), replay, problems);
             RecordedRun.checkLength(before.get(), experiment, problems);
             experiment = experiment.asRecordedIn(before.get());
+            experiment.workload().checkFunctions(RunDirectory.open(hadoop, request.output(), request.id()));
         }
         problems.throwIfAny();
         return planned(request, experiment, start, replay);

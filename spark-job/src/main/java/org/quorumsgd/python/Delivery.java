@@ -74,7 +74,9 @@ public record Delivery(PythonProblem problem, long step, boolean isDeterministic
         Found first = found.get(0);
         if (problem.settles()) {
             Model settled = new Model(saved.parameters(), HeapVector.owning(first.buffers));
-            directory.write(PythonModel.WEIGHTS, out -> layout.write(out, settled));
+            directory.writeModel(
+                    Map.of(PythonModel.WEIGHTS, out -> layout.write(out, settled)),
+                    directory.files().checksums());
         }
         List<Notice> lines = new ArrayList<>();
         if (!first.metrics.isEmpty()) {

@@ -3,7 +3,11 @@ package org.quorumsgd.python;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.Serializable;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +17,17 @@ import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.run.Checksums;
+import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.ModelCard;
+import org.quorumsgd.run.Npy;
+import org.quorumsgd.run.QuorumHash;
+import org.quorumsgd.run.Summary;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
 
 /**
  * A PyTorch model without its trained values.
@@ -41,6 +53,7 @@ public record PythonModel(
 
     private static final String DESCRIPTION = "python.json";
     static final String WEIGHTS = "model.safetensors";
+    private static final String SUMMARY = "summary.json";
     private static final int VERSION = 3;
 
     /** The content of {@code python.json}, which {@code saved.py} reads too. Version 1 ends with the versions, and the layout of version 2 with {@code scalesLoss}. */
@@ -128,6 +141,7 @@ public record PythonModel(
         byte[] content = new byte[0];
         Optional<String> file = PythonCode.savedAs(saved.code);
         if (file.isPresent()) {
+            run.verify(file.get());
             try (InputStream in = run.directory().open(file.get())) {
                 content = in.readAllBytes();
             }
@@ -152,8 +166,30 @@ public record PythonModel(
     /** @throws InvalidInputException if the run has not saved the parameters and buffers of this model */
     Model values(SavedRun run) throws IOException {
         requireFamily(run);
+        run.verify(WEIGHTS);
+        String path = run.directory().path() + "/" + WEIGHTS;
         try (InputStream in = run.directory().open(WEIGHTS)) {
-            return layout.read(run.directory().path() + "/" + WEIGHTS, in);
+            Model values = layout.read(path, in);
+            if (read(run).layout.parameters().equals(layout.parameters())) { // A warm start may order them anew.
+                verifyBySummary(run.directory(), path, values.parameters());
+            }
+            return values;
+        }
+    }
+
+    /** Without checksums, the summary has the hash of the parameters, unless it is that of a first model. */
+    private static void verifyBySummary(HadoopDirectory run, String path, Vector parameters) throws IOException {
+        if (run.has(Checksums.FILE) || run.has(DeliveredModel.FIRST + "/manifest.json") || !run.has(SUMMARY)) {
+            return;
+        }
+        String expected =
+                Summary.fromJson(run.path() + "/" + SUMMARY, run.read(SUMMARY)).quorumSha256();
+        MessageDigest digest = QuorumHash.sha256();
+        for (int slice = 0; slice < Slices.count(parameters.length()); slice++) {
+            Npy.append(new DigestOutputStream(OutputStream.nullOutputStream(), digest), Slices.of(parameters, slice));
+        }
+        if (expected != null) {
+            Checksums.require(path, HexFormat.of().formatHex(digest.digest()), expected);
         }
     }
 }

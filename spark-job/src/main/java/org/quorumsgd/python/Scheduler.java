@@ -4,6 +4,7 @@ import java.io.Serializable;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.schedule.ReduceOnPlateau;
 import org.quorumsgd.schedule.Schedule;
 
@@ -39,6 +40,11 @@ public record Scheduler(
 
     public boolean exists() {
         return factors.length > 0;
+    }
+
+    /** Returns the beginning of a hash of the factors. */
+    String sha256() {
+        return QuorumHash.sha256(factors).substring(0, 12);
     }
 
     /** Lets a worker step the scheduler through a run of so many steps, if the model has one. */

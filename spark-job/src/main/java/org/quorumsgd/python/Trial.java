@@ -98,7 +98,8 @@ public record Trial(
             @Nullable List<String> metricNames,
             OptimiserTraits traits,
             List<String> embeddings,
-            List<String> warnings)
+            List<String> warnings,
+            Fingerprint fingerprint)
             implements Serializable {
         /** Returns whether a round has numbers of the model's own. */
         public boolean hasNotes() {

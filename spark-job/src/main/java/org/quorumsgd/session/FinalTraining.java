@@ -158,7 +158,7 @@ final class FinalTraining {
             // Any other earlier model has seen the validation rows.
             keys.add(Setting.of(
                     Keys.START_FROM,
-                    SavedRun.open(from.get(), first.hadoop(), List.of())
+                    SavedRun.openUnfinished(from.get(), first.hadoop(), List.of())
                             .inner(DeliveredModel.TUNING, List.of())
                             .map(earlier -> earlier.directory().path().toString())));
         }

@@ -162,10 +162,18 @@ public final class GuestTraining {
         Cancellation.outlast(context);
     }
 
-    /** Does one run. */
+    /** Does what is left of one run. */
     public ExitCode launch(PlannedRun run, WriterLock lock) throws IOException {
         if (stopping) {
             return ExitCode.INTERRUPTED;
+        }
+        if (run.isDone()) {
+            RunLauncher.requireSameData(run, () -> context, lock.scratch());
+        }
+        if (run.isComplete()) {
+            RunLauncher.finish(run);
+            console.note("The run " + run.id() + " has already finished, so its model is returned.");
+            return ExitCode.DONE;
         }
         Notice.warnings(run.announcements()).forEach(warning -> console.warn(run.id(), warning));
         try {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -38,6 +39,7 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.SupersededException;
 import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.RecordedRun;
 import org.quorumsgd.preflight.NeededExecutors;
 import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.resources.GrantedMemory;
@@ -149,6 +151,23 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         }
         new RunEvents(new DriverHome(context, scratch), plan.id()).ended(stopped, end.toEpochMilli());
         tell(directory);
+    }
+
+    /**
+     * Confirms that a run which is done was trained on today's data.
+     *
+     * @param context is started only if the run has data
+     * @throws InvalidInputException if it was not, and so would pass for a model of them
+     */
+    public static void requireSameData(PlannedRun done, Supplier<JavaSparkContext> context, String scratch)
+            throws IOException {
+        Manifest manifest = done.existingDirectory().manifest();
+        if (!manifest.dataSha256().isEmpty()) {
+            RecordedRun.checkData(
+                    manifest,
+                    done.experiment().workload().load(context.get(), scratch).dataSha256(),
+                    "with which the run " + done.id() + " has finished; other data need a run of another name");
+        }
     }
 
     /** Does what is left of a run that is done but whose driver was killed before it had told of it. */

@@ -108,6 +108,7 @@ final class RunRecord {
 
     void begin() throws IOException {
         directory.write(manifest);
+        experiment.workload().recordFunctions(directory);
         events.started(
                 directory.files().isInBatch() ? manifest.runId() : manifest.name(),
                 manifest,

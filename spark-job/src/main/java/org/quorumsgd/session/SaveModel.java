@@ -3,6 +3,7 @@ package org.quorumsgd.session;
 import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
@@ -14,6 +15,7 @@ import org.quorumsgd.files.Fence;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.model.ModelWriter;
+import org.quorumsgd.run.Checksums;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
@@ -54,13 +56,17 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
                     : HeapVector.owning(model.parameters().hostValues());
             String sha256 = directory.write(parameters);
             long values = (long) parameters.length() + model.statistics().length();
+            Map<String, RunDirectory.Content> contents = new LinkedHashMap<>();
             for (Map.Entry<String, ModelWriter> file : files.entrySet()) {
                 Optional<String> obstacle = file.getValue().obstacle(values);
                 if (obstacle.isPresent()) {
                     LOG.warn("{} is not written: {}", file.getKey(), obstacle.get());
                 } else {
-                    directory.write(file.getKey(), out -> file.getValue().write(out, parameters, model.statistics()));
+                    contents.put(file.getKey(), out -> file.getValue().write(out, parameters, model.statistics()));
                 }
+            }
+            if (!contents.isEmpty()) {
+                directory.writeModel(contents, Checksums.NONE);
             }
             return new Saved(sha256, "");
         } catch (UnwrittenException e) {

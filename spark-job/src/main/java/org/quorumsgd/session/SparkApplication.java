@@ -99,6 +99,11 @@ public final class SparkApplication implements AutoCloseable {
         return lock;
     }
 
+    /** @throws InvalidInputException if a run that is done was trained on other data than today's */
+    public void requireSameData(PlannedRun done) throws IOException {
+        RunLauncher.requireSameData(done, this::context, lock(id).scratch());
+    }
+
     /** Trains in the context. From now on, a signal stops training after the current round instead of ending the process. */
     public <E extends Exception> ExitCode train(RunConsole console, Training<E> training) throws IOException, E {
         WriterLock held = lock(id);

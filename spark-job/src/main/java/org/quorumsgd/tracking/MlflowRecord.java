@@ -21,6 +21,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.report.ConfigurationText;
+import org.quorumsgd.run.Checksums;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.CurvesTable;
 import org.quorumsgd.run.DeliveredModel;
@@ -233,7 +234,11 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
      * the root, where scripts for version 0.1 do.
      */
     Map<String, String> artifacts() throws IOException {
-        List<String> model = new ArrayList<>(List.of("model.json", "preparation.json"));
+        if (manifest.status() != RunStatus.DONE) { // A copy has no manifest, and so would pass for a finished model.
+            return directory.has("report.html") ? Map.of("report.html", "report.html") : Map.of();
+        }
+        List<String> model =
+                new ArrayList<>(List.of("model.json", "preparation.json", Checksums.FILE, "quorum_usable_1.py"));
         if (directory.has("python.json")) {
             model.addAll(List.of("python.json", "model.safetensors", "model.pkl", "model.py", "reading.json"));
             model.addAll(List.of("quorum_torch_serving.py", "quorumsgd.zip"));

@@ -42,9 +42,15 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
                 throw InvalidInputException.of("Invalid " + Keys.START_FROM.name() + ": " + path.get()
                         + " (expected the directory of a run; only batch --date has nights)");
             }
-            return path.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(of(configuration, SavedRun.open(path.get(), hadoop, List.of())));
+            if (path.isEmpty()) {
+                return Optional.empty();
+            }
+            SavedRun named = SavedRun.openUnfinished(path.get(), hadoop, List.of());
+            return Optional.of(of(
+                    configuration,
+                    configuration.value(Keys.START_FROM_UNFINISHED)
+                            ? named
+                            : named.finished(Keys.START_FROM_UNFINISHED.name() + " = true")));
         } catch (IOException e) {
             throw ChosenNetwork.unreadable(configuration, e);
         }

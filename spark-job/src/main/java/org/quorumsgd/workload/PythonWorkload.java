@@ -218,6 +218,21 @@ record PythonWorkload(
     }
 
     @Override
+    public void recordFunctions(RunDirectory run) throws IOException {
+        trial.findings().fingerprint().with(scheduler).recordIn(run);
+    }
+
+    /** Other rows or tensors give other results too, and are named when they are loaded. */
+    @Override
+    public void checkFunctions(RunDirectory run) throws IOException {
+        Manifest manifest = run.manifest();
+        if (manifest.dataChecksums().equals(dataChecksums())
+                && manifest.dataSha256().containsValue(trial.findings().layout().sha256())) {
+            trial.findings().fingerprint().with(scheduler).requireAsIn(run);
+        }
+    }
+
+    @Override
     public int parameters() {
         return trial.findings().layout().dimension();
     }

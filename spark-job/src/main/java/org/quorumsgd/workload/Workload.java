@@ -214,6 +214,12 @@ public interface Workload {
         return this;
     }
 
+    /** Records what the user's own code computes. */
+    default void recordFunctions(RunDirectory run) throws IOException {}
+
+    /** @throws InvalidInputException if the run has recorded other functions for the same rows */
+    default void checkFunctions(RunDirectory run) throws IOException {}
+
     /** Returns false if it is known that there are no test examples, so that no model is sent to the agents for them. */
     default boolean hasTestData() {
         return true;

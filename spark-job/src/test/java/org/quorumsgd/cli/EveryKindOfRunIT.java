@@ -236,11 +236,14 @@ final class EveryKindOfRunIT {
     }
 
     @Test
-    void aRunThatEndedEarlyIsScoredWithANote() {
+    void aRunThatEndedEarlyIsScoredOnlyOnRequest() {
         Map.of(kind("halving").run("slow"), "stopped", kind("interrupted").directory(), "interrupted")
-                .forEach((run, status) -> assertThat(succeeds("score", run.toString(), "--data=" + factory.rows)
-                                .out())
-                        .anyMatch(line -> line.startsWith("Note: ") && line.contains(status)));
+                .forEach((run, status) -> {
+                    assertThat(rejection(run)).contains(status, "--unfinished");
+                    assertThat(succeeds("score", run.toString(), "--unfinished", "--data=" + factory.rows)
+                                    .out())
+                            .anyMatch(line -> line.startsWith("Note: ") && line.contains(status));
+                });
     }
 
     @Test

@@ -12,6 +12,7 @@ import os
 import subprocess
 import weakref
 from collections.abc import Iterator
+from contextvars import ContextVar
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -34,6 +35,7 @@ _VERSIONS = "org.quorumsgd.driver.Versions"
 _VECTOR_MODULE = "jdk.incubator.vector"
 
 _checked: weakref.WeakSet[SparkSession] = weakref.WeakSet()
+_starts_own_session = ContextVar("starts_own_session", default=False)
 
 
 class JarError(RuntimeError):
@@ -67,6 +69,17 @@ def require(spark: SparkSession) -> None:
     _checked.add(spark)
 
 
+def own_session() -> SparkSession:
+    """Returns the session for a user who has not asked for one. If it starts on this machine, it authenticates."""
+    from pyspark.sql import SparkSession
+
+    outer = _starts_own_session.set(True)
+    try:
+        return SparkSession.builder.getOrCreate()
+    finally:
+        _starts_own_session.reset(outer)
+
+
 def install() -> None:
     """Adds the jar to the running Spark context and to every later one.
 
@@ -88,6 +101,8 @@ def install() -> None:
 
     @functools.wraps(create)
     def create_with_plugin(context: Any, conf: Any) -> Any:
+        if _starts_own_session.get() and conf.get("spark.master").partition("[")[0] == "local":
+            conf.setIfMissing("spark.authenticate", "true")
         # Spark loads plugins while the context starts, on the executors too.
         if "org.quorumsgd." in conf.get("spark.plugins", ""):
             with contextlib.suppress(JarError):

@@ -29,7 +29,7 @@ C = TypeVar("C", bound="ClassifierStage")
 
 def active_session() -> SparkSession:
     """Returns the session, which is started if there is none, with Quorum's jar on it."""
-    session = SparkSession.getActiveSession() or SparkSession.builder.getOrCreate()
+    session = SparkSession.getActiveSession() or jars.own_session()
     jars.require(session)
     return session
 

@@ -87,8 +87,13 @@ class _Writer(MLWriter):
         self._stage = stage
 
     def saveImpl(self, path: str) -> None:
-        DefaultParamsWriter.saveMetadata(self._stage, path, self.sc, paramMap=self._stage._saved_params())
+        context: Any = active_session().sparkContext
+        umask, hadoop = context._jvm.org.quorumsgd.data.io.Umask, context._jsc.hadoopConfiguration()
+        params = self._stage._saved_params()
+        umask.applyTo(path, hadoop)
+        DefaultParamsWriter.saveMetadata(self._stage, path, self.sc, paramMap=params)
         self._stage._save_data(path)
+        umask.applyTo(path, hadoop)
 
 
 class Reader(MLReader[Any]):

@@ -14,6 +14,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.data.io.Umask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,8 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class EventLogs implements Closeable {
     private static final String ENABLED = "spark.eventLog.enabled";
     private static final String NAME = ".events";
-    /** Rights, with those that a directory hands on to what is made in it. */
-    private static final String MODE = "unix:mode";
 
     private static final Logger LOG = LoggerFactory.getLogger(EventLogs.class);
 
@@ -83,7 +82,7 @@ public final class EventLogs implements Closeable {
             }
             Files.createDirectories(directory);
             try {
-                Files.setAttribute(directory, MODE, Files.getAttribute(directory.resolve(".."), MODE));
+                Umask.shareLikeParent(directory);
             } catch (IOException | UnsupportedOperationException e) {
                 LOG.debug("Could not change the permissions of {}", directory, e);
             }
@@ -105,6 +104,17 @@ public final class EventLogs implements Closeable {
         if (beside && context.eventLogger().isDefined()) {
             log = new Path(context.eventLogger().get().logWriter().logPath());
             name = id.replaceAll("[^A-Za-z0-9=,-]+", "-"); // what follows a dot is for Spark the name of a codec
+            followUmask(log);
+        }
+    }
+
+    /** Spark lets the group read and write every log. */
+    private void followUmask(Path ended) {
+        try {
+            Path open = files.exists(ended) ? ended : ended.suffix(".inprogress"); // a log in parts is a directory
+            files.setPermission(open, files.getFileStatus(open).getPermission().applyUMask(Umask.of(files.getConf())));
+        } catch (IOException e) {
+            LOG.debug("Could not change the permissions of {}", ended, e);
         }
     }
 

@@ -27,6 +27,7 @@ public final class DriverHost {
     private static final String LOCAL_VARIABLE = "SPARK_LOCAL_DIRS";
     private static final String HOST = "spark.driver.host";
     private static final String UI_PORT = "spark.ui.port";
+    private static final String AUTHENTICATE = "spark.authenticate";
 
     private DriverHost() {}
 
@@ -42,7 +43,19 @@ public final class DriverHost {
         fitName(conf, problems);
         problems.throwIfAny();
         fitUiPort(conf);
+        authenticate(conf);
         return conf;
+    }
+
+    /** Other users of the machine reach the ports of a local Spark. It makes its own secret, except as a local cluster. */
+    private static void authenticate(SparkConf conf) {
+        String master = conf.get("spark.master", "");
+        if (master.startsWith("local") && !conf.contains(AUTHENTICATE)) {
+            conf.set(AUTHENTICATE, "true");
+            if (master.startsWith("local-cluster")) {
+                conf.setIfMissing(AUTHENTICATE + ".secret", Utils.createSecret(conf));
+            }
+        }
     }
 
     private static void checkEventLogs(SparkConf conf, Problems problems) {

@@ -8,6 +8,7 @@ import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.permission.FsPermission;
+import org.quorumsgd.data.io.Umask;
 
 /** Hadoop's local file system keeps checksums: .crc files beside ours, lines held back in 512-byte chunks. Not this one. */
 final class PlainFileSystem {
@@ -25,7 +26,7 @@ final class PlainFileSystem {
             return plain;
         }
         FileSystem disk = new Disk();
-        disk.initialize(plain.getUri(), plain.getConf());
+        disk.initialize(plain.getUri(), Umask.followedBy(plain.getConf()));
         return disk;
     }
 

@@ -1,18 +1,16 @@
 package org.quorumsgd.files;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
+import org.quorumsgd.data.io.Umask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Directories that several users write: each is made with the rights of the one around it, whatever its maker hides by default. */
 final class SharedDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(SharedDirectory.class);
-    /** Rights, with those that a directory hands on to what is made in it. */
-    private static final String MODE = "unix:mode";
 
     private SharedDirectory() {}
 
@@ -25,8 +23,7 @@ final class SharedDirectory {
         fileSystem.mkdirs(directory);
         try {
             if (fileSystem instanceof RawLocalFileSystem local) {
-                java.nio.file.Path made = local.pathToFile(directory).toPath();
-                Files.setAttribute(made, MODE, Files.getAttribute(made.getParent(), MODE));
+                Umask.shareLikeParent(local.pathToFile(directory).toPath());
             } else {
                 fileSystem.setPermission(
                         directory,

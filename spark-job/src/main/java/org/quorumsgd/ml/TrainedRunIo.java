@@ -11,6 +11,7 @@ import org.apache.spark.ml.util.DefaultParamsWriter;
 import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.ml.util.MLWriter;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.data.io.Umask;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.model.SavedRun;
 import scala.Option;
@@ -30,9 +31,11 @@ final class TrainedRunIo {
 
         @Override
         public void saveImpl(String path) {
-            DefaultParamsWriter.saveMetadata(model, path, sc(), Option.empty(), Option.empty());
             try {
+                Umask.applyTo(path, sc().hadoopConfiguration());
+                DefaultParamsWriter.saveMetadata(model, path, sc(), Option.empty(), Option.empty());
                 run.write(new Path(path, SavedRun.IN_STAGE).toString(), sc().hadoopConfiguration());
+                Umask.applyTo(path, sc().hadoopConfiguration());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

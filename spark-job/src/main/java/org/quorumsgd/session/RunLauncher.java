@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.io.Umask;
 import org.quorumsgd.delivery.FinalCheck;
 import org.quorumsgd.delivery.Objections;
 import org.quorumsgd.disk.TemporaryFile;
@@ -92,6 +93,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         conf.setIfMissing("spark.master", "local[*]");
         QuorumPlugin.addTo(conf);
         DriverHost.fit(logs == null ? conf : logs.addTo(conf));
+        Umask.followEverywhere(hadoop());
         RecordedCommand.mask();
         YarnDriver.registered();
         JavaSparkContext context = new JavaSparkContext(conf);

@@ -9,8 +9,12 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.spark.SparkConf;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.InvalidInputException;
 
 class DriverHostTest {
@@ -40,6 +44,30 @@ class DriverHostTest {
         conf.set("spark.local.dir", file + "/a," + directory + "/new");
         assertThat(DriverHost.fit(conf)).isSameAs(conf);
         assertThat(directory.resolve("new")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "local,, true",
+        "local[*],, true",
+        "local[2], false, false",
+        "spark://localhost:7077,, none",
+        "yarn,, none"
+    })
+    void aLocalSparkAuthenticatesUnlessTheUserDecides(String master, @Nullable String given, String expected) {
+        if (given != null) {
+            conf.set("spark.authenticate", given);
+        }
+        assertThat(DriverHost.fit(conf.setMaster(master)).get("spark.authenticate", "none"))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cpu", "gpu"})
+    void theFilesForYarnAuthenticate(String kind) {
+        assertThat(Path.of("../conf/yarn", kind + ".properties"))
+                .content()
+                .containsPattern("(?m)^spark.authenticate +true$");
     }
 
     @Test

@@ -4,6 +4,7 @@ import hashlib
 import importlib
 import json
 import linecache
+import os
 import pickle
 import random
 import sys
@@ -23,6 +24,8 @@ from quorumsgd.torch.rows import Rows
 
 _PARTS = ("model", "loss", "predict", "optimizer", "scheduler", "metrics", "prepare")
 _OPTIONS = ("scheduler_interval", "micro_batch_size")
+# What PythonArguments.java saves in place of a secret.
+_MASK = "*********"
 
 
 def seed_all(key: int, device: torch.device) -> None:
@@ -133,6 +136,12 @@ def _function(reference: str, content: bytes) -> Any:
 
 def _keyword(argument: str) -> tuple[str, Any]:
     name, _, text = argument.partition("=")
+    if text == _MASK:
+        variable = f"QUORUM_SECRET_{name.upper()}"
+        if variable not in os.environ:
+            expected = f"the argument {name}, a secret that the run has not saved; on a cluster, in spark.executorEnv"
+            raise RejectedError("environment", f"no {variable}", expected)
+        text = os.environ[variable]
     try:
         return name, json.loads(text)
     except ValueError:

@@ -96,6 +96,7 @@ public final class Configuration implements Serializable {
             complete.put(Keys.RULE_CLASS, own);
         }
         this.values = Collections.unmodifiableMap(complete);
+        PythonArguments.remember(value(Keys.PYTHON_ARGUMENTS));
     }
 
     /** Every key at its default. */

@@ -1,9 +1,12 @@
 package org.quorumsgd.config;
 
+import com.typesafe.config.ConfigUtil;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +19,7 @@ public final class Secrets {
 
     private static final String VALUE = "[^\\s\"',;&)]+";
     /** Whoever names a key so means a secret. */
-    private static final String SECRET = "(?:passw(?:or)?d|secret|(?:access|account|api|private)[._-]?key)";
+    private static final String SECRET = "(?:passw(?:or)?d|passphrase|secret|(?:access|account|api|private)[._-]?key)";
     /** In a key they mean one, in a sentence not: parsers speak of tokens. Tokens in the plural are text that was cut up. */
     private static final String WORD = "(?:" + SECRET + "|token(?![a-z])|credential|signature)";
 
@@ -54,7 +57,17 @@ public final class Secrets {
             // curl --user name:value
             pattern("((?:^|\\s)(?:-u|--user)[\\s=]" + SPACE + QUOTE + "[^\\s:\"']{1,99}:)[^\\s\"']+"));
 
+    /** The texts that {@link #remember} was given, each with what stands in its place; a longer one comes before its beginning. */
+    private static final Map<String, String> KNOWN = new ConcurrentSkipListMap<>(Comparator.reverseOrder());
+
     private Secrets() {}
+
+    /** Masks a text from now on wherever it occurs, whatever its form, also in quotes. */
+    static void remember(String secret, String shown) {
+        String quoted = ConfigUtil.quoteString(secret);
+        KNOWN.put(secret, shown);
+        KNOWN.put(quoted.substring(1, quoted.length() - 1), shown);
+    }
 
     private static Pattern pattern(String regex) {
         return Pattern.compile(regex, Pattern.CASE_INSENSITIVE);
@@ -66,7 +79,15 @@ public final class Secrets {
     }
 
     /** The text without the credentials of URIs, of headers, and of what follows {@code some.secret.key =}. */
-    public static String masked(String text) {
+    public static String masked(String given) {
+        String text = given;
+        for (Map.Entry<String, String> known : KNOWN.entrySet()) {
+            text = text.replace(known.getKey(), known.getValue());
+        }
+        return maskedByForm(text);
+    }
+
+    static String maskedByForm(String text) {
         // Each pattern needs one of these characters; most texts are names and numbers, which have none.
         if (text.chars().noneMatch(c -> c == ':' || c == '=' || c <= ' ')) {
             return text;

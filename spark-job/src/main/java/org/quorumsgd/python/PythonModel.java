@@ -17,6 +17,7 @@ import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.PythonArguments;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.model.SavedRun;
@@ -101,7 +102,7 @@ public record PythonModel(
                         .writeValueAsBytes(new Description(
                                 VERSION,
                                 code.reference(),
-                                code.arguments(),
+                                PythonArguments.masked(code.arguments()),
                                 layout,
                                 columns,
                                 predictions.toDDL(),

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.files.HadoopDirectory;
 
 /** The calls of MLflow's REST API 2.0 that log a run. A server that is busy or stumbles is asked again. */
 final class MlflowServer {
@@ -128,12 +127,12 @@ final class MlflowServer {
      *
      * @param folder where the server keeps those of the run, below its own artifacts
      */
-    void upload(String folder, String name, HadoopDirectory directory, String file) throws IOException {
-        long bytes = directory.length(file);
+    void upload(String folder, String name, Artifact file) throws IOException {
+        long bytes = file.bytes();
         List<InputStream> opened = new CopyOnWriteArrayList<>(); // one for each attempt
         HttpRequest.BodyPublisher content = HttpRequest.BodyPublishers.ofInputStream(() -> {
             try {
-                InputStream in = directory.open(file);
+                InputStream in = file.content().get();
                 opened.add(in);
                 return in;
             } catch (IOException e) {

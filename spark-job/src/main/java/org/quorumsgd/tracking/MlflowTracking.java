@@ -251,7 +251,7 @@ public final class MlflowTracking {
     private void upload(MlflowRecord record, String run, String folder) throws IOException {
         HadoopDirectory directory = record.directory();
         for (Map.Entry<String, String> artifact : record.artifacts().entrySet()) {
-            server.upload(folder, artifact.getKey(), directory, artifact.getValue());
+            server.upload(folder, artifact.getKey(), Artifact.of(directory, artifact.getValue()));
         }
         Optional<String> registered = variable("MLFLOW_REGISTERED_MODEL");
         // A batch chooses which of its runs to register.

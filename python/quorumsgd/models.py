@@ -71,7 +71,7 @@ class _Model(Stage, JavaModel, RunResults):
 
     @property
     def background(self) -> pd.DataFrame:
-        """The training rows against which contributions are measured, without free text and sparse vectors."""
+        """The made-up rows against which contributions are measured, without free text and sparse vectors."""
         import pandas as pd
 
         return pd.DataFrame(json.loads(self._required_file("background.json"))["rows"])

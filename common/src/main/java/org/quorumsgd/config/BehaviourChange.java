@@ -55,8 +55,6 @@ public enum BehaviourChange {
     VARIED_REGULARISATION(Behaviour.V4),
     /** A warm start learns changed columns and labels anew, and forgets values that have left the table. */
     ADAPTING_WARM_START(Behaviour.V4),
-    /** Contributions are centred on the training rows. */
-    CENTRED_CONTRIBUTIONS(Behaviour.V4),
     /** The fields of a struct are columns. */
     STRUCT_FEATURES(Behaviour.V4),
     /** The backend and the agents follow the usable GPUs and the maximum of dynamic allocation. */

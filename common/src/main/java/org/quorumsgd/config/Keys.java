@@ -545,7 +545,7 @@ public final class Keys {
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Integer> DATA_BACKGROUND_ROWS = key("data.background-rows", integerFromTo(0, 1000), 24)
             .text(
-                    "Training rows that a model of the table preset saves as the background of its contributions; 0 saves none; table only.")
+                    "Made-up rows that a model of the table preset saves as the background of its contributions; 0 saves none; table only.")
             .free()
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Optional<String>> DATA_WEIGHT_COLUMN = optionalKey("data.weight-column", column())

@@ -27,7 +27,8 @@ public final class RecordReader {
         return column.kind().codec.read(column, element -> number(index, element));
     }
 
-    private @Nullable Number number(int column, int element) {
+    /** Returns one of a column's numbers, or the index of its category, as exactly as the record has it; null if it is missing. */
+    public @Nullable Number number(int column, int element) {
         double x = record[layout.begin(column, record, 0) + element];
         for (int i = 0; i < preprocessing.derived().size(); i++) {
             Derived derived = preprocessing.derived().get(i);

@@ -17,7 +17,7 @@ import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordReader;
 
 /**
- * The training rows against which contributions are measured.
+ * The rows against which contributions are measured.
  *
  * @param elementNames the names that elements such as {@code features[3]} had before they were assembled
  * @param centre null if the rows stand only for themselves, as in the first format

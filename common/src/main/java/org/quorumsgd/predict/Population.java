@@ -21,12 +21,7 @@ public record Population(List<float[]> records, List<Double> weights, Map<String
         return (int) Math.max(256, Math.min(4096, (1 << 21) / recordBytes));
     }
 
-    /** Returns all records as a background of equal weights, as behaviour 3 saves it. */
-    public Background whole() {
-        return new Background(records, elementNames);
-    }
-
-    /** Returns a background of at most so many rows that gives about the contributions which all rows would give. */
+    /** Returns a background of at most so many {@linkplain MadeUpRows made-up rows} that gives about the contributions which all rows would give. */
     public Background background(Preprocessing preprocessing, Members members, int rows) {
         RowModel model = new RowModel(preprocessing, members, null);
         double[][] values = records.parallelStream().map(model::explained).toArray(double[][]::new);
@@ -42,26 +37,26 @@ public record Population(List<float[]> records, List<Double> weights, Map<String
                 output -> IntStream.of(order)
                         .mapToDouble(row -> weights.get(row) / total * values[row][output])
                         .sum());
-        List<float[]> chosen = drawn(order, Math.min(rows, records.size()));
+        List<float[]> chosen = MadeUpRows.like(this, preprocessing, Math.min(rows, records.size()));
         Explainer explainer = new Explainer(model, new Background(chosen, elementNames));
         int turns = (records.size() + explainer.walks() - 1) / explainer.walks();
-        return new Background(
-                chosen,
-                elementNames,
-                new Background.Centre(bases, explainer.meanCredits(drawn(order, turns * explainer.walks()))));
+        List<float[]> sample = IntStream.of(drawn(order, turns * explainer.walks()))
+                .mapToObj(records::get)
+                .toList();
+        return new Background(chosen, elementNames, new Background.Centre(bases, explainer.meanCredits(sample)));
     }
 
     /** Cuts the ordered rows into so many parts of equal weight, and returns the row in the middle of each. */
-    private List<float[]> drawn(int[] order, int count) {
+    int[] drawn(int[] order, int count) {
         double part = weights.stream().mapToDouble(Double::doubleValue).sum() / count;
-        List<float[]> drawn = new ArrayList<>();
+        List<Integer> drawn = new ArrayList<>();
         double passed = 0;
         for (int row : order) {
             passed += weights.get(row);
             while ((drawn.size() + 0.5) * part < passed) {
-                drawn.add(records.get(row));
+                drawn.add(row);
             }
         }
-        return drawn;
+        return drawn.stream().mapToInt(Integer::intValue).toArray();
     }
 }

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.GroupVariant;
 import org.quorumsgd.config.InvalidInputException;
@@ -356,9 +355,6 @@ record TableWorkload(
     }
 
     private ModelWriter background(Preprocessing preprocessing, Population population) {
-        if (!configuration.behaviour().has(BehaviourChange.CENTRED_CONTRIBUTIONS)) {
-            return (out, parameters, statistics) -> out.write(population.whole().toJson(preprocessing));
-        }
         Architecture layers = network.model().description().orElseThrow();
         int rows = configuration.value(Keys.DATA_BACKGROUND_ROWS);
         return (out, parameters, statistics) -> out.write(population

@@ -7,6 +7,7 @@ import threading
 import time
 from pathlib import Path
 
+import pandas as pd
 import pytest
 import troubled
 from torch_models import digits
@@ -124,7 +125,9 @@ def test_a_corrupt_row_is_named_and_the_fit_continues_as_its_error_says(rows, un
     fitted = estimator(tmp_path, in_prepare=len, output_dir=directory, resume=name).fit(rows)
 
     assert re.fullmatch(r"The worker of agent \d failed at step 22 with UnicodeError: no text", cause)
-    assert re.fullmatch(rf"The minibatch has the rows with id = \d+, {(tmp_path / 'row').read_text()}", minibatch)
+    (file,) = re.findall(r"^The minibatch has the rows in (\S+) on ", minibatch)
+    assert pd.read_parquet(file).id[1] == int((tmp_path / "row").read_text())
+    os.remove(file)
     assert trace[-1] == "UnicodeError: no text"
     assert advice.endswith("deleted when the Spark application ends.")
     assert [each["after_round"] for each in restarts(fitted)] == [3, 3]

@@ -1,14 +1,26 @@
-"""Says where an agent's worker has failed, so that the user can find a corrupt row."""
+"""Says where an agent's worker has failed, so that the user can find a corrupt row. Logs get only ids and paths."""
 
+import hashlib
+import os
+import platform
+import re
+import tempfile
 import traceback
+from contextlib import suppress
 
 import pyarrow as pa
 
 from quorumsgd.torch import progress
+from quorumsgd.torch.rows import ID, Rows
 
 _MOST_ROWS = 1024
-_LONGEST_VALUE = 80
+_LONGEST_VALUE = 300
 _LONGEST_CAUSE = 300
+_PATH = re.compile(
+    r"[^@\n]+\."
+    r"(jpe?g|png|gif|bmp|webp|tiff?|dcm|nii|wav|flac|mp[34]|ogg|avi|mov|np[yz]|pt|h5|pdf|txt|json|xml|csv|bin|gz)",
+    re.IGNORECASE,
+)
 
 
 def heading(error: BaseException) -> str:
@@ -21,18 +33,43 @@ def heading(error: BaseException) -> str:
     cause = traceback.format_exception_only(error)[0].strip().partition("\n")[0][:_LONGEST_CAUSE]
     first = f"The worker{progress.whose} failed{when} with {cause}\n"
     try:
-        return first if rows is None else f"{first}The minibatch has the rows with {_names(rows.arrow)}\n"
+        return first if rows is None else f"{first}The minibatch has {named(rows)}\n"
     except Exception:  # The user's code may have replaced them, or the memory may be full.
         return first
 
 
-def _names(batch: pa.RecordBatch) -> str:
-    """Lists the values of the column that tells the rows apart best, and of those the shortest."""
-    head = batch.slice(0, _MOST_ROWS)
-    plain = [each.name for each in head.schema if not pa.types.is_nested(each.type)]
-    texts = {
-        name: [repr(value)[:_LONGEST_VALUE] for value in head.column(name).to_pylist()]
-        for name in plain or head.schema.names
-    }
-    best = min(texts, key=lambda name: (-len(set(texts[name])), sum(map(len, texts[name]))))
-    return f"{best} = {', '.join(texts[best])}{', ...' * (batch.num_rows > _MOST_ROWS)}"
+def named(rows: Rows) -> str:
+    """Names rows by the run's id column, or by a column of paths, or else by a private file that holds them."""
+    table = pa.Table.from_batches([rows.arrow])
+    if rows._has_id:
+        assert isinstance(rows._arrow, pa.RecordBatch)
+        name = rows._arrow.schema.names[-1]
+        return _listed(name.removeprefix(ID), rows._arrow.column(name).to_pylist())
+    flat = table.flatten()  # An image may be a struct with its path.
+    for name, column in zip(flat.column_names, flat.columns, strict=True):
+        values = column.to_pylist() if pa.types.is_string(column.type) else []
+        if any(values) and all(_is_path(each) for each in values if each):
+            return _listed(name, values)
+    return f"the rows in {_saved(table)} on {platform.node()}; with an id column, errors name them"
+
+
+def _is_path(text: str) -> bool:
+    return len(text) <= _LONGEST_VALUE and _PATH.fullmatch(text) is not None
+
+
+def _listed(name: str, values: list[str | None]) -> str:
+    texts = [each if each and each.isdigit() else repr(each)[:_LONGEST_VALUE] for each in values[:_MOST_ROWS]]
+    return f"the rows with {name} = {', '.join(texts)}{', ...' * (len(values) > _MOST_ROWS)}"
+
+
+def _saved(table: pa.Table) -> str:
+    """The name follows from the content, so repeated attempts leave one file."""
+    from pyarrow import parquet
+
+    parquet.write_table(table, sink := pa.BufferOutputStream())
+    content = sink.getvalue()
+    digest = hashlib.sha256(content).hexdigest()[:16]
+    path = os.path.join(tempfile.gettempdir(), f"quorum-rows-{os.getuid()}-{digest}.parquet")
+    with suppress(FileExistsError), open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
+        file.write(content)
+    return path

@@ -17,6 +17,9 @@ from torch.utils._pytree import tree_map
 from quorumsgd.torch import columns, progress
 from quorumsgd.torch.gather import Gather
 
+# Begins the name of a last column that only errors show (ArrowPartition.java).
+ID = "_quorum_id:"
+
 
 class Prepared(NamedTuple):
     """What `prepare` has returned, with the columns that it has read and those that it needs."""
@@ -63,6 +66,9 @@ class Rows(Mapping[str, Any]):
         self.step = step
         self.device = torch.device(device)
         self._names: list[str] = arrow.names if isinstance(arrow, Section) else arrow.schema.names
+        self._has_id = bool(self._names) and self._names[-1].startswith(ID)
+        if self._has_id:
+            self._names = self._names[:-1]
         self._converted: dict[str, Any] = {}
         # Columns that were converted before anybody asked for them.
         self._ahead: dict[str, torch.Tensor] = {}
@@ -80,11 +86,11 @@ class Rows(Mapping[str, Any]):
         """The same rows as a `pyarrow.RecordBatch`."""
         if isinstance(self._arrow, Section):
             (self._copy_uncompiled if "torch._dynamo" in sys.modules else self._copy_section)()
-        return self._arrow
+        return self._arrow.select(range(self._arrow.num_columns - 1)) if self._has_id else self._arrow
 
     @arrow.setter
     def arrow(self, batch: pa.RecordBatch) -> None:
-        self._arrow = batch
+        self._arrow, self._has_id = batch, False
 
     def _copy_section(self) -> None:
         """The values and buffers of a slice would show the other steps' rows too."""

@@ -9,11 +9,14 @@ from typing import Any
 
 from torch import Tensor
 
+from quorumsgd.torch import failure, progress
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
 IGNORED = -100
 _SHOWN_CLASSES = 5
+
+_CONTENT = ("text", "words", "turn", "conversation", "completion", "packed row", "image")
 
 
 def values(rows: Rows, name: str) -> list[Any]:
@@ -64,6 +67,10 @@ def image(value: Any, name: str) -> Any:
 
 
 def invalid(what: str, column: str, value: Any, expected: str) -> RejectedError:
+    """Shows a wrong label or number. What people have written or pictured is only located."""
+    if what in _CONTENT and value and isinstance(value, str | bytes | list | dict):
+        place = "" if progress.rows is None else f" among {failure.named(progress.rows)}"
+        return RejectedError(f"{what} in column {column}", f"a {type(value).__name__}{place}", expected)
     shown = "null" if value is None else f"{value:g}" if isinstance(value, float) else reprlib.repr(value)
     return RejectedError(f"{what} in column {column}", shown, expected)
 

@@ -15,6 +15,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
 import org.apache.arrow.vector.types.pojo.Schema;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.execution.arrow.ArrowWriter;
 import org.apache.spark.sql.types.StructType;
@@ -41,7 +42,7 @@ public final class ArrowOutput implements Closeable {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ArrowOutput out = new ArrowOutput(schema, bytes)) {
             for (UnsafeRow row : rows) {
-                out.write(row);
+                out.write(row, row.getSizeInBytes());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -69,9 +70,10 @@ public final class ArrowOutput implements Closeable {
         return ArrowUtils.rootAllocator().newChildAllocator("quorum", 0, Long.MAX_VALUE);
     }
 
-    void write(UnsafeRow row) throws IOException {
+    /** Ignores values beyond the schema. */
+    void write(InternalRow row, int bytes) throws IOException {
         columns.write(row);
-        bufferedBytes += row.getSizeInBytes();
+        bufferedBytes += bytes;
         if (bufferedBytes >= BATCH_BYTES) {
             flush();
         }

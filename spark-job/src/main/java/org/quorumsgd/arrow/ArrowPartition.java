@@ -5,8 +5,13 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.JoinedRow;
+import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.data.io.HadoopFiles;
 
@@ -18,21 +23,35 @@ import org.quorumsgd.data.io.HadoopFiles;
  */
 record ArrowPartition(String name, long trainingRows, long checksum) implements Serializable {
 
+    /** Adds the id as a last column, which {@code rows.py} hides from the user's functions. */
+    static StructType withId(StructType schema, Optional<String> id) {
+        return id.map(name -> schema.add("_quorum_id:" + name, DataTypes.StringType))
+                .orElse(schema);
+    }
+
+    /** @param written the schema {@link #withId} */
     static ArrowPartition write(
-            Iterator<InternalRow> rows, StructType schema, HadoopFiles files, String directory, int agent)
+            Iterator<InternalRow> rows,
+            StructType schema,
+            StructType written,
+            HadoopFiles files,
+            String directory,
+            int agent)
             throws IOException {
         ArrowPartition empty =
                 new ArrowPartition("agent-" + agent + "-" + TaskContext.get().taskAttemptId(), 0, 0);
         long trainingRows = 0;
         long checksum = 0;
-        try (ArrowOutput training = empty.create(KeyedRows.TRAINING, schema, files, directory);
-                ArrowOutput validation = empty.create(KeyedRows.VALIDATION, schema, files, directory);
-                ArrowOutput test = empty.create(KeyedRows.TEST, schema, files, directory)) {
+        try (ArrowOutput training = empty.create(KeyedRows.TRAINING, written, files, directory);
+                ArrowOutput validation = empty.create(KeyedRows.VALIDATION, written, files, directory);
+                ArrowOutput test = empty.create(KeyedRows.TEST, written, files, directory)) {
             List<ArrowOutput> outputs = List.of(training, validation, test);
             while (rows.hasNext()) {
                 InternalRow row = rows.next();
                 int split = row.getInt(KeyedRows.SPLIT);
-                outputs.get(split).write(KeyedRows.values(row.getBinary(KeyedRows.VALUES), schema));
+                UnsafeRow values = KeyedRows.values(row.getBinary(KeyedRows.VALUES), schema);
+                InternalRow id = new GenericInternalRow(new Object[] {row.getUTF8String(KeyedRows.ID)});
+                outputs.get(split).write(new JoinedRow(values, id), values.getSizeInBytes());
                 trainingRows += split == KeyedRows.TRAINING ? 1 : 0;
                 checksum += KeyedRows.checksum(row);
             }

@@ -13,6 +13,7 @@ import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TableReading;
@@ -25,6 +26,7 @@ import org.quorumsgd.split.TableSplit;
 public final class ArrowTable {
     private final TableOpener opener;
     private final List<String> names;
+    private final Optional<String> id;
     private final TableSplit split;
     private final boolean numbered;
     private final KeyedRows rows;
@@ -44,12 +46,13 @@ public final class ArrowTable {
         Optional<Dataset<Row>> test = opener.openTest(session);
         SplitFitter fitter = new SplitFitter(table, opener.indices(session), configuration, rule);
         this.names = ArrowColumns.selected(table.schema(), configuration, fitter.notFeatures());
+        this.id = configuration.value(Keys.DATA_ID_COLUMN);
         this.split = fitter.fit(names, names::equals);
-        KeyedRows byValues = KeyedRows.of(table, test, names, split, false);
+        KeyedRows byValues = KeyedRows.of(table, test, names, id, split, false);
         RowCounts first = count(byValues);
         // Copies have one hash, which would give them all to one agent.
         this.numbered = first.isMostlyCopies();
-        this.rows = numbered ? KeyedRows.of(table, test, names, split, true) : byValues;
+        this.rows = numbered ? KeyedRows.of(table, test, names, id, split, true) : byValues;
         this.counts = numbered ? count(rows) : first;
         if (trainingRows() == 0) {
             throw InvalidInputException.of("Invalid number of training rows: 0 (expected at least 1)");
@@ -153,17 +156,18 @@ public final class ArrowTable {
     public ArrowPartitions partition(SparkSession session, int agents, HadoopFiles files, String directory) {
         boolean stopped = rows.keyed().sparkSession().sparkContext().isStopped();
         Dataset<Row> keyed = (stopped
-                        ? KeyedRows.of(opener.open(session), opener.openTest(session), names, split, numbered)
+                        ? KeyedRows.of(opener.open(session), opener.openTest(session), names, id, split, numbered)
                         : rows)
                 .keyed();
         StructType schema = schema();
+        StructType written = ArrowPartition.withId(schema, id);
         List<ArrowPartition> partitions = TaskErrors.unwrapped(() -> keyed.repartition(agents, keyed.col("hash"))
                 .sortWithinPartitions("hash", "split", "values")
                 .queryExecution()
                 .toRdd()
                 .toJavaRDD()
                 .mapPartitionsWithIndex(
-                        (agent, own) -> List.of(ArrowPartition.write(own, schema, files, directory, agent))
+                        (agent, own) -> List.of(ArrowPartition.write(own, schema, written, files, directory, agent))
                                 .iterator(),
                         true)
                 .collect());

@@ -27,6 +27,7 @@ import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.split.TableSplit;
@@ -36,12 +37,15 @@ import org.quorumsgd.split.TableSplit;
  * so neither depends on files, partitions or order.
  *
  * @param schema of the selected columns
- * @param keyed has the columns {@link #HASH}, {@link #SPLIT} and {@link #VALUES}, the bytes of an {@code UnsafeRow}
+ * @param keyed has the columns {@link #HASH}, {@link #SPLIT}, {@link #VALUES}, the bytes of an {@code UnsafeRow}, and {@link #ID}
  */
 record KeyedRows(StructType schema, Dataset<Row> keyed) {
     static final int HASH = 0;
     static final int SPLIT = 1;
     static final int VALUES = 2;
+
+    /** The text of {@code data.id-column}, by which an error names the row. Nothing else depends on it. */
+    static final int ID = 3;
 
     static final int TRAINING = 0;
     static final int VALIDATION = 1;
@@ -57,7 +61,8 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
         return new StructType()
                 .add("hash", DataTypes.LongType)
                 .add("split", type)
-                .add("values", DataTypes.BinaryType);
+                .add("values", DataTypes.BinaryType)
+                .add("id", DataTypes.StringType);
     }
 
     /**
@@ -67,23 +72,37 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
      * @param numbered whether the copies of a row get different hashes, which takes a shuffle
      */
     static KeyedRows of(
-            Dataset<Row> table, Optional<Dataset<Row>> test, List<String> names, TableSplit split, boolean numbered) {
+            Dataset<Row> table,
+            Optional<Dataset<Row>> test,
+            List<String> names,
+            Optional<String> id,
+            TableSplit split,
+            boolean numbered) {
         SparkSession session = table.sparkSession();
         Dataset<Row> assigned = split.assigned(table);
         Dataset<Row> rows = assigned.select(
-                ArrowColumns.struct(table.schema(), names), functions.lower(functions.trim(TableSplit.part(assigned))));
+                ArrowColumns.struct(table.schema(), names),
+                functions.lower(functions.trim(TableSplit.part(assigned))),
+                text(table, id));
         StructType schema = ((StructType) rows.schema().fields()[0].dataType()).asNullable();
         if (test.isPresent()) {
             checkIntegers(test.get(), schema);
             Dataset<Row> other = split.assignedToTest(test.get());
-            rows = rows.union(
-                    other.select(ArrowColumns.struct(other.schema(), names).cast(schema), TableSplit.part(other)));
+            rows = rows.union(other.select(
+                    ArrowColumns.struct(other.schema(), names).cast(schema), TableSplit.part(other), text(other, id)));
         }
         Keying keying = new Keying(schema, split.rule());
         JavaRDD<InternalRow> hashed = rows.queryExecution().toRdd().toJavaRDD().mapPartitions(keying::hashed);
         JavaRDD<InternalRow> keyed =
                 (numbered ? numbered(SparkLine.table(session, hashed.rdd(), HASHED)) : hashed).map(keying::keyed);
         return new KeyedRows(schema, SparkLine.table(session, keyed.rdd(), KEYED));
+    }
+
+    private static Column text(Dataset<Row> table, Optional<String> column) {
+        return column.flatMap(name -> TableReading.find(table.schema(), name))
+                .map(field -> ArrowColumns.named(field.name()))
+                .orElse(functions.lit(null))
+                .cast(DataTypes.StringType);
     }
 
     /** Test rows are cast to the types of training, which must not cut off a number. */
@@ -148,7 +167,9 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
                     UTF8String said = row.isNullAt(1)
                             ? UTF8String.fromString("null")
                             : row.getUTF8String(1).clone();
-                    return new GenericInternalRow(new Object[] {hash, said, values});
+                    UTF8String id =
+                            row.isNullAt(2) ? null : row.getUTF8String(2).clone();
+                    return new GenericInternalRow(new Object[] {hash, said, values, id});
                 }
             };
         }
@@ -156,7 +177,8 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
         InternalRow keyed(InternalRow hashed) {
             long hash = hashed.getLong(HASH);
             int split = split(hashed.getUTF8String(SPLIT).toString(), hash);
-            return new GenericInternalRow(new Object[] {hash, split, hashed.getBinary(VALUES)});
+            return new GenericInternalRow(
+                    new Object[] {hash, split, hashed.getBinary(VALUES), hashed.getUTF8String(ID)});
         }
 
         /** Stored runs depend on the salts of the two draws. */

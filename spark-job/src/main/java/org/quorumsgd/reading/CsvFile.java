@@ -110,6 +110,7 @@ record CsvFile(String name, CsvDialect dialect, TableLayout layout, boolean hasS
     /** Returns whether a row with too many or too few values is kept; by default it ends the job. */
     private Column malformed(ReaderOptions options, String path) {
         String mode = options.get("mode").orElse("FAILFAST").toUpperCase(Locale.ROOT);
+        String encoding = dialect.encoding();
         int width = layout.names().size();
         String advice = hasShortHeader
                 ? "the header is one name short of the rows, so add the name, or \"" + RowNames.OPTION
@@ -119,9 +120,8 @@ record CsvFile(String name, CsvDialect dialect, TableLayout layout, boolean hasS
             if (mode.equals("PERMISSIVE") || mode.equals("DROPMALFORMED")) {
                 return mode.equals("PERMISSIVE");
             }
-            throw InvalidInputException.of(
-                    MALFORMED + path + ": " + String.valueOf(line).strip() + " (expected " + width
-                            + " values, one for each column; " + advice + ")");
+            throw InvalidInputException.of(MALFORMED + path + ": " + RowPlace.of(String.valueOf(line), path, encoding)
+                    + " (expected " + width + " values, one for each column; " + advice + ")");
         };
         // Spark neither merges later filters with a nondeterministic one nor moves them below it. Their parsers would
         // otherwise get the header.

@@ -90,6 +90,6 @@ final class ReadingRunTest {
         assertThat(init.err())
                 .singleElement()
                 .asString()
-                .matches("Invalid row of .*ragged.csv: 2,b,c \\(expected 2 values.*");
+                .matches("Invalid row of .*ragged.csv: line 3 \\(expected 2 values.*");
     }
 }

@@ -412,4 +412,13 @@ final class TextFilesTest {
                         InvalidInputException.class,
                         e -> assertThat(e.problems()).singleElement().asString().startsWith(line));
     }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, plain", "UTF-16, plain", "ISO-8859-1, \"quoted\""})
+    void aMalformedRowIsNamedByItsLineWithoutItsValues(String encoding, String first) {
+        String text = "name,rent\r\n" + first + ",1\r\nB,2\r\nC,3\r\nZo\u00eb,4,5\r\nD,6\r\n";
+        assertThatThrownBy(() -> rows("the people.csv", text, Charset.forName(encoding)))
+                .hasMessageContaining("the people.csv: line 5")
+                .hasMessageNotContaining("Zo");
+    }
 }

@@ -7,14 +7,18 @@ import io
 import json
 import os
 import re
+import tempfile
 from abc import ABC, abstractmethod
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from quorumsgd.durable import replace_synced
 from quorumsgd.errors import InvalidInputError
 
 if TYPE_CHECKING:
     import pandas as pd
+
+_REPORT = re.compile(rb"<!DOCTYPE html>.* - Quorum</title>", re.DOTALL)
 
 
 class Report:
@@ -24,8 +28,13 @@ class Report:
         self.html = page
 
     def save(self, path: str | os.PathLike[str]) -> None:
-        """Writes the report to a local file, which needs no network to be viewed."""
-        Path(path).write_text(self.html, encoding="utf-8")
+        """Writes the report to a local file, which needs no network to be viewed. It replaces only another report."""
+        file = Path(path).resolve()
+        if file.exists() and file.stat().st_size and not _REPORT.match(file.read_bytes()):
+            raise InvalidInputError(f"Invalid path: {path} (expected a new file, or a report of Quorum)")
+        with tempfile.TemporaryDirectory(prefix=".saving-", dir=file.parent) as folder:
+            Path(folder, file.name).write_text(self.html, encoding="utf-8")
+            replace_synced(Path(folder, file.name), file)
 
     def _repr_html_(self) -> str:
         return (

@@ -14,7 +14,7 @@ import pytest
 from conftest import ROOT
 from test_objectives import SMALL, assert_served_alike
 
-from quorumsgd import InvalidInputError, QuorumRegressor, load_predictor
+from quorumsgd import InvalidInputError, QuorumRegressionModel, QuorumRegressor, load_predictor
 
 AFTER_STOP = """
 import numpy as np, quorumsgd
@@ -73,8 +73,30 @@ def test_mlflow_loads_a_model_after_that_of_an_earlier_release(spark, tmp_path, 
     assert "loader_module: quorum_usable_1\n" in (tmp_path / "run/MLmodel").read_text()
     loader = (tmp_path / "run/quorum_serving_5.py").read_bytes()
     assert hashlib.sha256(loader).hexdigest().startswith("c061bffe2831"), "a new format needs a new name"
+    check = (tmp_path / "run/quorum_usable_1.py").read_bytes()
+    assert b'"quorum_serving_5"' in check
     for released in ("quorum_serving.py", "quorum_serving_2.py", "quorum_serving_4.py"):
         assert (tmp_path / "run" / released).read_bytes() == loader
+
+
+def test_only_a_finished_and_intact_model_is_served(spark, tmp_path, monkeypatch):
+    monkeypatch.setenv("MLFLOW_TRACKING_URI", (tmp_path / "mlruns").as_uri())
+    rows = spark.range(200).selectExpr("sin(id) x", "3 * sin(id) label")
+    QuorumRegressor(features_col=["x"], agents=1, epochs=2).fit(rows).save_run(run := tmp_path / "run")
+    manifest, graph = (run / "manifest.json").read_text(), (run / "serving.onnx").read_bytes()
+    loaders = load_predictor, mlflow.pyfunc.load_model, QuorumRegressionModel.load
+
+    (run / "manifest.json").write_text(manifest.replace('"done"', '"diverged"'))
+    for load in loaders:
+        with pytest.raises(ValueError, match="its status is diverged"):
+            load(str(run))
+    assert len(load_predictor(run, unfinished=True).predict(pd.DataFrame({"x": [0.5]}))) == 1
+
+    (run / "manifest.json").write_text(manifest)
+    (run / "serving.onnx").write_bytes(graph[:2000] + bytes(8) + graph[2008:])
+    for load in loaders:
+        with pytest.raises(ValueError, match=r"serving\.onnx: its SHA-256 is "):
+            load(str(run))
 
 
 def test_an_unfinished_refit_is_refused(tmp_path: Path) -> None:

@@ -232,6 +232,22 @@ def test_a_change_that_the_folder_cannot_hold_is_refused(tmp_path):
     assert not (tmp_path / "tuned").exists()
 
 
+def test_only_the_files_of_a_model_are_replaced(tmp_path):
+    task = task_of("llama")
+    parts = from_transformers(task.model(tmp_path / "base"), task.processor())
+    own, stale = tmp_path / "config.json", tmp_path / "base/model-00001-of-00002.safetensors"
+    for file in (own, stale):
+        file.write_text("{}")
+    module = parts["model"]()
+
+    with pytest.raises(RejectedError, match=r"its config\.json would be lost"):
+        parts["adapter"].save_pretrained(module, tmp_path, merge=True)
+    parts["adapter"].save_pretrained(module, tmp_path / "base", merge=True)
+
+    assert own.read_text() == "{}"
+    assert [each.name for each in tmp_path.rglob("*.safetensors")] == ["model.safetensors"]
+
+
 def test_adapters_alone_are_refused_beside_a_random_frozen_layer(tmp_path):
     TASKS["masked"].model(tmp_path)  # It has no pooler.
 

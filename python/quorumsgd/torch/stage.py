@@ -86,6 +86,21 @@ class _Writer(MLWriter):
         super().__init__()
         self._stage = stage
 
+    def save(self, path: str) -> None:
+        session: Any = self.sparkSession._jsparkSession
+        if not self.shouldOverwrite:
+            with calling() as package:
+                package.StageReplacement.requireVacant(session, path)
+            self.saveImpl(path)
+            return
+        with calling() as package:
+            replacement = package.StageReplacement(session, path)
+        try:
+            self.saveImpl(replacement.draft())
+            replacement.publish()
+        finally:
+            replacement.close()
+
     def saveImpl(self, path: str) -> None:
         context: Any = active_session().sparkContext
         umask, hadoop = context._jvm.org.quorumsgd.data.io.Umask, context._jsc.hadoopConfiguration()

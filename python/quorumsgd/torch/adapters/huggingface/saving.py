@@ -1,5 +1,6 @@
 """Writes a tuned model, and makes sure that the folder computes what the module does."""
 
+import filecmp
 import tempfile
 import warnings
 from collections import defaultdict
@@ -10,6 +11,7 @@ from typing import Any
 import torch
 from torch import Tensor, nn
 
+from quorumsgd.durable import replace_synced
 from quorumsgd.torch.adapters.base import uncompiled
 from quorumsgd.torch.adapters.huggingface import checkpoints
 from quorumsgd.torch.rejection import RejectedError
@@ -130,14 +132,20 @@ def _require_same(expected: Tensor, found: Tensor, advice: str) -> None:
 
 
 def _move(draft: Path, target: Path) -> None:
-    """Replaces the files of an earlier model, whose weights could be loaded in place of the new ones."""
+    """Replaces the files of an earlier model. Its further weights go last; they could be loaded in place of the new."""
     weights = "model.safetensors", "model-?????-of-?????.safetensors", "model.safetensors.index.json"
-    if any(any(draft.glob(each)) for each in weights):
-        for stale in [file for each in weights for file in target.glob(each)]:
-            stale.unlink()
-    for file in sorted(draft.rglob("*")):
-        place = target / file.relative_to(draft)
-        if file.is_dir():
-            place.mkdir(exist_ok=True)
-        else:
-            file.replace(place)
+    places = {file: target / file.relative_to(draft) for file in sorted(draft.rglob("*")) if file.is_file()}
+    if (target / "README.md").exists():  # PEFT's is a blank form.
+        places.pop(draft / "README.md", None)
+    if not any(target.glob("*.safetensors")) and not any(target.glob("*model*.bin")):
+        for file, place in places.items():
+            if place.exists() and not filecmp.cmp(file, place, shallow=False):
+                expected = f"a new one, or that of a model; its {place.name} would be lost"
+                raise RejectedError("folder for save_pretrained", target, expected)
+    has_weights = any(any(draft.glob(each)) for each in weights)
+    stale = {file for each in weights for file in target.glob(each) if has_weights} - set(places.values())
+    for file, place in places.items():
+        place.parent.mkdir(parents=True, exist_ok=True)
+        replace_synced(file, place)
+    for file in stale:
+        file.unlink()

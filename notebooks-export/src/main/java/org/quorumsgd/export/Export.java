@@ -146,6 +146,13 @@ public final class Export {
         for (Directory inside : to.subdirectories()) {
             if (names().contains(inside.name()) && !OwnFiles.mayWriteFigure(inside, FIGURE)) {
                 problems.invalid("--to", inside + "/" + FIGURE, "new figure files, or those of an earlier export");
+            } else if (names().contains(inside.name()) && !inside.has(FIGURE + ".svg")) {
+                for (String file : RunVectors.WRITTEN) {
+                    if (inside.isTaken(file)) {
+                        problems.invalid(
+                                "--to", inside + "/" + file, "a new file, or one that an earlier export wrote");
+                    }
+                }
             }
         }
         EarlierExport earlier = new EarlierExport(to);
@@ -176,12 +183,12 @@ public final class Export {
         Map<String, ComparedRun> compared =
                 comparison.runs().stream().collect(Collectors.toMap(ComparedRun::id, Function.identity()));
         for (ExportedRun run : runs) {
+            writeFigure(run, to); // first, because it marks the folder as an export's
             run.vectors().writeQuorum(to, run.name());
             summaries.add(summary.row(
                     run,
                     Objects.requireNonNull(compared.get(run.facts().id())),
                     run.vectors().writeAgents(to, run.name())));
-            writeFigure(run, to);
         }
         withoutFiles.forEach(run -> summaries.add(summary.rowWithoutFiles(run)));
         write(to, summary.schema(), summaries);

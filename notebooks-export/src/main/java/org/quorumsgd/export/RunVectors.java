@@ -30,6 +30,8 @@ record RunVectors(Directory run, int agents, long parameters) {
     private static final String FINAL = "final.npy";
     private static final String AGENTS = "agents.npy";
 
+    static final List<String> WRITTEN = List.of(QUORUM, STATE_DICT, FINAL, AGENTS);
+
     /** Exists once the model of the final training has replaced the first one. */
     private static final String FINAL_IS_DELIVERED = DeliveredModel.FINAL + "/delivered";
 

@@ -247,10 +247,15 @@ class ExportTest {
         Files.writeString(to.location().resolve("rounds.parquet"), "goes with rounds.csv, which is ours");
         Files.delete(to.location().resolve("agents.csv"));
         Path agents = Files.writeString(to.location().resolve("agents.parquet"), "of others");
+        Path folder =
+                Files.createDirectories(to.location().resolve(export.names().get(0)));
+        Files.deleteIfExists(folder.resolve("curves.svg"));
+        Files.deleteIfExists(folder.resolve("curves.png"));
+        Path vector = Files.writeString(folder.resolve("quorum.npy"), "of others");
         Problems problems = new Problems();
         export.check(to, problems);
         assertThat(problems.lines())
-                .containsExactlyInAnyOrder(Stream.of(summary, agents, layers)
+                .containsExactlyInAnyOrder(Stream.of(summary, agents, layers, vector)
                         .map(file ->
                                 "Invalid --to: " + file + " (expected a new file, or one that an earlier export wrote)")
                         .toArray(String[]::new));

@@ -76,6 +76,11 @@ final class CleanCommand implements Callable<Integer> {
         if (delete) {
             old.delete();
             console.println("Deleted " + all);
+            for (OldNights.Old each : old.found()) {
+                if (HadoopDirectory.of(hadoop, each.path().toString()).exists()) {
+                    console.println("Kept the files in " + each.path() + " that Quorum has not written");
+                }
+            }
         } else {
             console.println(all + (old.found().isEmpty() ? "" : "; the same command with --delete deletes them"));
         }

@@ -157,7 +157,10 @@ public final class EventLogs implements Closeable {
         }
         giveName();
         if (outputIsNew && files.exists(output) && onlyLogsInOutput()) {
-            files.delete(output, true);
+            files.delete(besideRunsIn(output.toString()), true);
+            java.nio.file.Path.of(files.makeQualified(output).toUri())
+                    .toFile()
+                    .delete(); // unless a run has begun since
         }
     }
 

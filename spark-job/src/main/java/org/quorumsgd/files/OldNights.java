@@ -7,8 +7,10 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -17,6 +19,9 @@ import org.apache.hadoop.fs.Path;
 /** Directories of nights, and Spark's event logs beside them, that are there longer than somebody wants them. */
 public final class OldNights {
     private static final int DATE_LENGTH = "-2026-01-31".length();
+
+    private static final String EVENTS = ".events";
+    private static final List<String> MARKS = List.of(RunDirectory.MANIFEST, "batch.csv");
 
     private final FileSystem fileSystem;
     private final List<Old> found = new ArrayList<>();
@@ -37,6 +42,7 @@ public final class OldNights {
     public static OldNights find(Configuration hadoop, String output, LocalDate before) throws IOException {
         Path directory = new Path(output);
         OldNights old = new OldNights(PlainFileSystem.of(directory, hadoop));
+        Set<String> staying = new HashSet<>();
         Set<String> lastGood = LastGoodLink.nights(new HadoopDirectory(old.fileSystem, directory, Fence.NONE));
         for (FileStatus file : old.fileSystem.listStatus(directory)) {
             LocalDate night = night(file.getPath().getName());
@@ -45,15 +51,18 @@ public final class OldNights {
                     && !lastGood.contains(file.getPath().getName())
                     && BatchDirectory.isBatch(hadoop, file.getPath())) {
                 old.add(file, night);
+            } else if (file.isDirectory()) {
+                staying.add(file.getPath().getName().replaceAll("[^A-Za-z0-9=,-]+", "-"));
             }
         }
-        Path events = new Path(directory, ".events");
+        Path events = new Path(directory, EVENTS);
         if (old.fileSystem.exists(events)) {
             for (FileStatus log : old.fileSystem.listStatus(events)) {
                 LocalDate written = Instant.ofEpochMilli(log.getModificationTime())
                         .atZone(ZoneOffset.UTC)
                         .toLocalDate();
-                if (written.isBefore(before)) {
+                String of = log.getPath().getName().split("_", -1)[0]; // as EventLogs names it
+                if (written.isBefore(before) && !staying.contains(of)) {
                     old.add(log, written);
                 }
             }
@@ -83,10 +92,23 @@ public final class OldNights {
         return List.copyOf(found);
     }
 
+    /** Deletes what Quorum has written. Whatever else lies in a night stays, with its folders. */
     public void delete() throws IOException {
         for (Old old : found) {
-            if (!fileSystem.delete(old.path(), true) && fileSystem.exists(old.path())) {
-                throw new IOException("cannot delete " + old.path());
+            boolean isLog = old.path().getParent().getName().equals(EVENTS);
+            List<Path> own = new ArrayList<>(isLog ? List.of(old.path()) : OwnEntries.in(fileSystem, old.path()));
+            // What marks a run or a night goes last, so that a deletion which is killed can be repeated.
+            own.sort(Comparator.comparing(path -> MARKS.indexOf(path.getName())));
+            for (Path path : own) {
+                if (!fileSystem.delete(path, true) && fileSystem.exists(path)) {
+                    throw new IOException("cannot delete " + path);
+                }
+            }
+            if (!isLog) {
+                Stream.concat(own.stream().map(Path::getParent), Stream.of(old.path()))
+                        .distinct()
+                        .sorted(Comparator.comparing(Path::depth).reversed())
+                        .forEach(folder -> Unneeded.deleteIfEmpty(fileSystem, folder));
             }
         }
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -56,7 +57,7 @@ public final class WriterLock implements Closeable {
         this.name = name;
         this.self = Holder.here(rank);
         this.timeoutMillis = timeoutMillis(hadoop);
-        this.own = Claim.fresh(files, out, name);
+        this.own = Claim.fresh(files, files.makeQualified(out), name);
     }
 
     /**
@@ -69,7 +70,7 @@ public final class WriterLock implements Closeable {
     public static WriterLock take(Configuration hadoop, String out, String name, String id) throws IOException {
         RunDirectory.exists(hadoop, out, id); // It says what is wrong with the place.
         RunDirectory run = RunDirectory.locate(hadoop, out, id);
-        return new WriterLock(hadoop, run.fileSystem(), run.path().getParent(), name, 0).taken(run.path());
+        return new WriterLock(hadoop, run.fileSystem(), new Path(out), name, 0).taken(run.path());
     }
 
     /**
@@ -98,7 +99,9 @@ public final class WriterLock implements Closeable {
 
     private WriterLock taken(Path directory) throws IOException {
         try {
-            for (Path missing = out; missing != null && !files.exists(missing); missing = missing.getParent()) {
+            for (Path missing = files.makeQualified(out);
+                    missing != null && !files.exists(missing);
+                    missing = missing.getParent()) {
                 made.add(missing);
             }
             List<Claim> leftovers = contend(directory);
@@ -119,14 +122,19 @@ public final class WriterLock implements Closeable {
     /** Returns when no other claim has a mark, with what is left of them. */
     private List<Claim> contend(Path directory) throws IOException {
         for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
-            own = Claim.fresh(files, out, name);
+            own = Claim.fresh(files, files.makeQualified(out), name);
             try {
+                if (!made.isEmpty() || !files.getFileStatus(out).isDirectory()) {
+                    files.mkdirs(out); // What keeps it from being one is not worth another attempt.
+                }
                 Attempts.at(own.mark().toString(), () -> own.stake(self));
-            } catch (UnwrittenException e) {
+            } catch (InterruptedIOException e) {
+                throw e;
+            } catch (IOException e) {
                 throw InvalidInputException.of("Invalid output directory: " + out
                         + " (expected a place where a file can be created: " + UnwrittenException.reason(e) + ")");
             }
-            List<Claim> others = new ArrayList<>(Claim.all(files, out, name));
+            List<Claim> others = new ArrayList<>(Claim.all(files, files.makeQualified(out), name));
             others.remove(own);
             List<Claim> rivals = new ArrayList<>();
             for (Claim other : others) {

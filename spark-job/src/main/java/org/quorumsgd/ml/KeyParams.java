@@ -76,7 +76,8 @@ final class KeyParams {
                     + " of an estimator that is saved: a model in memory (expected none; save the model and set "
                     + Keys.START_FROM.name() + " to its path)");
         }
-        return new DefaultParamsWriter(estimator);
+        return new StageWriter((session, path) ->
+                new DefaultParamsWriter(estimator).session(session).saveImpl(path));
     }
 
     private static Param<?> param(Params stage, Key<?> key) {

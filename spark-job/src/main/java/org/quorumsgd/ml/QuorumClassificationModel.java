@@ -263,7 +263,7 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
 
     @Override
     public MLWriter write() {
-        return new TrainedRunIo.Writer(this, run);
+        return TrainedRunIo.writer(this, run);
     }
 
     /** Returns a reader of saved models and of the directories of finished runs. */

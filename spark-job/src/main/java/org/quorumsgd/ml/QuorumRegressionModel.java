@@ -170,7 +170,7 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
 
     @Override
     public MLWriter write() {
-        return new TrainedRunIo.Writer(this, run);
+        return TrainedRunIo.writer(this, run);
     }
 
     /** Returns a reader of saved models and of the directories of finished runs. */

@@ -11,7 +11,6 @@ import org.apache.spark.ml.util.DefaultParamsWriter;
 import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.ml.util.MLWriter;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.io.Umask;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.model.SavedRun;
 import scala.Option;
@@ -20,26 +19,17 @@ import scala.Option;
 final class TrainedRunIo {
     private TrainedRunIo() {}
 
-    static final class Writer extends MLWriter {
-        private final Params model;
-        private final TrainedRun run;
-
-        Writer(Params model, TrainedRun run) {
-            this.model = model;
-            this.run = run;
-        }
-
-        @Override
-        public void saveImpl(String path) {
+    static MLWriter writer(Params model, TrainedRun run) {
+        return new StageWriter((session, path) -> {
+            DefaultParamsWriter.saveMetadata(model, path, session.sparkContext(), Option.empty(), Option.empty());
             try {
-                Umask.applyTo(path, sc().hadoopConfiguration());
-                DefaultParamsWriter.saveMetadata(model, path, sc(), Option.empty(), Option.empty());
-                run.write(new Path(path, SavedRun.IN_STAGE).toString(), sc().hadoopConfiguration());
-                Umask.applyTo(path, sc().hadoopConfiguration());
+                run.write(
+                        new Path(path, SavedRun.IN_STAGE).toString(),
+                        session.sparkContext().hadoopConfiguration());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-        }
+        });
     }
 
     /** Reads a saved model, or the directory of a finished run. */

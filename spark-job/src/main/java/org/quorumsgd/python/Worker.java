@@ -3,9 +3,11 @@ package org.quorumsgd.python;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -163,7 +165,11 @@ final class Worker implements AutoCloseable {
                     .toPath();
             try (InputStream in = file.open()) {
                 try {
-                    Files.copy(in, copy);
+                    Files.createFile(
+                            copy, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                    try (OutputStream out = Files.newOutputStream(copy)) {
+                        in.transferTo(out);
+                    }
                     rows = ask(Integer.class, "map_rows", name, copy.toString());
                 } finally {
                     Files.deleteIfExists(copy);

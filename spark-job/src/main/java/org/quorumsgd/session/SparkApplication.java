@@ -1,8 +1,12 @@
 package org.quorumsgd.session;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.Optional;
+import org.apache.commons.io.IOUtils;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +45,9 @@ public final class SparkApplication implements AutoCloseable {
     private @Nullable Interruption interruption;
     private @Nullable ExecutorTimeout timeout;
     private @Nullable WriterLock lock;
+    /** The lock and the logs, the later one first. Each removes the output directory if it has made it in vain. */
+    private final Deque<Closeable> afterTheContext = new ArrayDeque<>();
+
     private boolean trained;
     private boolean outputIsShared;
 
@@ -95,6 +102,7 @@ public final class SparkApplication implements AutoCloseable {
     public WriterLock lock(String name) throws IOException {
         if (lock == null) {
             lock = WriterLock.take(hadoop, output.orElseThrow(), name, id);
+            afterTheContext.push(lock);
         }
         return lock;
     }
@@ -124,6 +132,7 @@ public final class SparkApplication implements AutoCloseable {
         if (context == null) {
             if (logs == null) {
                 logs = output.flatMap(this::eventLogs).orElse(null);
+                Optional.ofNullable(logs).ifPresent(afterTheContext::push);
             }
             SparkConf conf = new SparkConf();
             if (output.isEmpty()) {
@@ -173,8 +182,7 @@ public final class SparkApplication implements AutoCloseable {
             logs.discard();
         }
         try (Interruption last = interruption;
-                WriterLock afterAllWrites = lock;
-                EventLogs afterTheContext = logs;
+                Closeable files = () -> IOUtils.close(afterTheContext.toArray(Closeable[]::new));
                 JavaSparkContext first = context;
                 ExecutorTimeout beforeTheContext = timeout) {
             context = null;

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
@@ -40,6 +42,36 @@ final class CleanCommandTest {
         for (Path kept : new Path[] {recent, single, photos, newLog}) {
             assertThat(kept).exists();
         }
+    }
+
+    @Test
+    void whatAUserHasPutIntoANightStaysAndSoDoesTheLogOfARunThatStays() throws IOException {
+        Path night = night("grid-2026-01-02");
+        for (String file : List.of(
+                "a/manifest.json",
+                "a/final/manifest.json",
+                "a/checkpoints/rows/x.csv",
+                "b/manifest.json",
+                "b/rounds.csv",
+                "b/notes.txt",
+                "analysis.ipynb",
+                "scores/summary.json")) {
+            Files.createDirectories(night.resolve(file).getParent());
+            Files.writeString(night.resolve(file), "");
+        }
+        Files.createDirectory(directory.resolve("my_run"));
+        Path log = Files.writeString(
+                Files.createDirectory(directory.resolve(".events")).resolve("my-run_local-1"), "");
+        Files.setLastModifiedTime(log, FileTime.fromMillis(0));
+
+        InProcess cleaned = clean("--older-than=2026-02-01", "--delete");
+
+        assertThat(cleaned.out()).last().asString().startsWith("Kept the files in ");
+        try (Stream<Path> left = Files.walk(night)) {
+            assertThat(left.skip(1).map(file -> night.relativize(file).toString()))
+                    .containsExactlyInAnyOrder("b", "b/notes.txt", "analysis.ipynb", "scores", "scores/summary.json");
+        }
+        assertThat(log).exists();
     }
 
     @Test

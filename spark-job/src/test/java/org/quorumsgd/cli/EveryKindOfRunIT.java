@@ -34,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.files.OwnEntries;
+import org.quorumsgd.session.RunLauncher;
 
 /**
  * Crosses the commands that read runs with every {@link KindOfRun}, and executes the notebooks and the commands that they suggest. The tests that
@@ -130,6 +132,20 @@ final class EveryKindOfRunIT {
         assertThat(kind("refused").run("model").resolve("refused.txt")).exists();
         assertThat(kind("untrained").begun()).isEmpty();
         assertThat(report(kind("changed")).get("rankings")).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void cleanKnowsEveryFile(KindOfRun kind) throws IOException {
+        var top = new org.apache.hadoop.fs.Path(kind.directory().toUri());
+        List<Path> own = OwnEntries.in(top.getFileSystem(RunLauncher.hadoop()), top).stream()
+                .map(path -> Path.of(path.toUri().getPath()))
+                .toList();
+        try (Stream<Path> all = Files.walk(kind.directory())) {
+            assertThat(all.filter(Files::isRegularFile)
+                            .filter(file -> own.stream().noneMatch(file::startsWith)))
+                    .isEmpty();
+        }
     }
 
     @ParameterizedTest

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
  * they are.
  */
 public final class SpreadsheetText {
-    /** As any country writes them, and a bare sign, which stands for no value. */
+    /** As any country writes them, also those of telephones, and a bare sign, which stands for no value. */
     private static final Pattern NUMBER = Pattern.compile(
-            "[+-](?:(?:[.,]*+\\d|[\\h'’]\\d{3})++[.,]?(?:e[+-]?\\d+)?%?|inf(?:inity)?)?", Pattern.CASE_INSENSITIVE);
+            "[+-](?:(?:[.,]*+\\d|[\\h'’]\\d)++[.,]?(?:e[+-]?\\d+)?%?|inf(?:inity)?)?", Pattern.CASE_INSENSITIVE);
 
     /** With the apostrophes that such a text has itself, so that each text comes back. */
     private static final Pattern FORMULA = Pattern.compile("'*[=+@\\t\\r-].*", Pattern.DOTALL);

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import os
+import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, overload
 
@@ -54,10 +56,15 @@ class _Model(Stage, JavaModel, RunResults):
     def save_run(self, directory: str | os.PathLike[str]) -> None:
         """Writes the run's files to a new local directory, which is also an MLflow model."""
         files = self.run_files()
-        Path(directory).mkdir(parents=True)
-        for name, content in files.items():
-            Path(directory, name).parent.mkdir(exist_ok=True)
-            Path(directory, name).write_bytes(content)
+        target = Path(directory)
+        if target.exists():
+            raise FileExistsError(errno.EEXIST, os.strerror(errno.EEXIST), str(target))
+        target.parent.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(prefix=".saving-", dir=target.parent) as draft:
+            for name, content in files.items():
+                Path(draft, "run", name).parent.mkdir(parents=True, exist_ok=True)
+                Path(draft, "run", name).write_bytes(content)
+            Path(draft, "run").rename(target)
 
     @property
     def feature_names(self) -> list[str]:

@@ -61,6 +61,8 @@ _FILES = (
 
 # An MLflow run that has this tag holds a training run already.
 _DIRECTORY_TAG = "quorum.directory"
+# It is set last, to the time at which the training has ended.
+_LOGGED_TAG = "quorum.end"
 _WITHOUT_EFFECT = re.compile(
     r"name|placement|shuffle|gradient\.prefetch|evaluation\.(every-epochs|each-agent)"
     r"|data\.(detection|table)|(probe|theory|log|checkpoint|lineage|deadline|output)\..*"
@@ -82,15 +84,26 @@ def is_wanted() -> bool:
     return mlflow is not None and mlflow.active_run() is not None
 
 
-def log_fit(read: Callable[[str], bytes | None]) -> None:
-    """Logs a finished run. `read` returns one of its files, or None if it has no such file."""
+def log_fit(read: Callable[[str], bytes | None], *, is_repeated: bool = False) -> None:
+    """Logs a finished run. `read` returns one of its files, or None if it has no such file.
+
+    A run that an earlier fit has finished is logged only if that one has not got so far.
+    """
     try:
         kind = next((names for names in _KINDS if read(names[0]) is not None), ())
         files = {name: content for name in {*_FILES, *kind} if (content := read(name)) is not None}
         with _ONE_AT_A_TIME:
-            _log(files, (*kind, *_MODEL))
+            if not (is_repeated and _is_logged(json.loads(files["manifest.json"]))):
+                _log(files, (*kind, *_MODEL))
     except Exception as error:
         _LOG.warning("The fit is not logged to MLflow: %s", " ".join(str(error).split()))
+
+
+def _is_logged(manifest: Mapping[str, Any]) -> bool:
+    import mlflow
+
+    found = f"tags.`{_DIRECTORY_TAG}` = '{manifest['run_id']}' and tags.`{_LOGGED_TAG}` = '{manifest['end']}'"
+    return len(mlflow.search_runs(filter_string=found, search_all_experiments=True, max_results=1)) > 0
 
 
 def _log(files: Mapping[str, bytes], model: tuple[str, ...]) -> None:
@@ -119,6 +132,7 @@ def _log(files: Mapping[str, bytes], model: tuple[str, ...]) -> None:
             client.log_artifacts(run_id, folder)
     if "MLmodel" in files and (name := os.environ.get("MLFLOW_REGISTERED_MODEL")):
         mlflow.register_model(f"runs:/{run_id}/model", name)
+    client.set_tag(run_id, _LOGGED_TAG, manifest["end"])
 
 
 @contextmanager

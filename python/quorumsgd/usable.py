@@ -62,6 +62,8 @@ def locate(path: str | os.PathLike[str], error: type[ValueError] = ValueError, *
         expected = "a delivered model; refused.txt says why this one was refused"
     elif (status := manifest.get("status", "done")) != "done" and not unfinished:
         expected = f"a finished run; its status is {status}, so resume it, or open it with unfinished=True"
+    elif (run.resolve().parent / f".{run.resolve().name}.held").is_file() and not unfinished:
+        expected = "a finished run; the gate has not checked this model, so resume it, or open it with unfinished=True"
     elif manifest.get("configuration", {}).get("selection", {}).get("refit") and not _is_first_model(run):
         run /= "final"
         if files_in(run, error).json("manifest.json").get("status") != "done":

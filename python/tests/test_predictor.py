@@ -93,6 +93,12 @@ def test_only_a_finished_and_intact_model_is_served(spark, tmp_path, monkeypatch
     assert len(load_predictor(run, unfinished=True).predict(pd.DataFrame({"x": [0.5]}))) == 1
 
     (run / "manifest.json").write_text(manifest)
+    (tmp_path / ".run.held").touch()
+    for load in loaders:
+        with pytest.raises(ValueError, match="the gate has not checked"):
+            load(str(run))
+
+    (tmp_path / ".run.held").unlink()
     (run / "serving.onnx").write_bytes(graph[:2000] + bytes(8) + graph[2008:])
     for load in loaders:
         with pytest.raises(ValueError, match=r"serving\.onnx: its SHA-256 is "):

@@ -53,7 +53,7 @@ def test_a_secret_among_the_arguments_is_in_no_file_and_comes_back_from_the_envi
     )
     pd.DataFrame({"x": range(100), "label": 0.5}).astype(float).to_parquet(tmp_path / "t.parquet")
     (tmp_path / "t.conf").write_text('model.python = "line.py:parts", data.path = t.parquet, agents = 1, rounds = 2')
-    train = "train", "t.conf", "--run-id=r", f'--set=python.arguments=["hub_token={secret}", "width=1"]'
+    train = "train", "t.conf", "--run-id=r", f'--set=python.arguments=["width=1", "hub_token={secret}"]'
     spark = "--master", "local[2]", "--conf", "spark.eventLog.compress=false"
 
     said = quorum(tmp_path, *train, "then", *train, "--resume", spark=spark)
@@ -83,6 +83,25 @@ def test_an_error_names_its_rows_by_the_id_column_which_the_functions_do_not_get
     assert re.search(r"(?s)corrupt (\d+)\n.*the rows with customer = 'C\1'(, 'C\d+'){3}\n", str(raised.value))
     assert "@example.org" not in str(raised.value)
     assert not [file for file in tmp_path.rglob("*") if file.is_file() and b"@example.org" in file.read_bytes()]
+
+
+@pytest.mark.parametrize("step", [0, 3], ids=["trial", "training"])
+def test_an_exception_that_quotes_a_cell_does_not_show_it(spark, step):
+    def loss(model, rows):
+        if rows.step == step:
+            try:
+                float(rows["email"][0])
+            except ValueError as error:
+                raise OSError(f"no account for {rows['email'][1]}") from error
+        return model(rows["x"][:, None]).square().mean()
+
+    rows = spark.sql("SELECT id, float(id) x, concat(id, '@example.org') email FROM range(200)")
+
+    with pytest.raises((TrainingError, ValueError)) as raised:
+        QuorumTorch(model=lambda: torch.nn.Linear(1, 1), loss=loss, agents=1, batch_size=4, id_column="id").fit(rows)
+
+    assert "could not convert string to float: '...'" in str(raised.value)
+    assert "@example.org" not in str(raised.value)
 
 
 def test_without_an_id_rows_are_named_by_their_paths_or_by_a_private_file():

@@ -21,17 +21,19 @@ def estimator(loss=lambda model, rows: 0, **keys):
 def test_overwrite_replaces_a_stage_and_nothing_else(model, tmp_path):
     path, notes = str(tmp_path / "stage"), tmp_path / "notes.txt"
     notes.write_text("mine")
+    for folder in ("data", "metadata"):  # as in an Iceberg table
+        (tmp_path / "table" / folder).mkdir(parents=True)
 
     for stage in (estimator(), QuorumRegressor(), model):
         stage.write().overwrite().save(path)
         assert type(stage).load(path).uid == stage.uid
-        for other in (tmp_path, notes):
+        for other in (tmp_path, notes, tmp_path / "table"):
             with pytest.raises(Exception, match=r"Invalid path to overwrite: .* would be lost"):
                 stage.write().overwrite().save(str(other))
 
     with pytest.raises(InvalidInputError, match="already exists"):
         estimator().save(tmp_path)
-    assert sorted(each.name for each in tmp_path.iterdir()) == ["notes.txt", "stage"]
+    assert sorted(each.name for each in tmp_path.iterdir()) == ["notes.txt", "stage", "table"]
     assert notes.read_text() == "mine"
 
 

@@ -232,20 +232,21 @@ def test_a_change_that_the_folder_cannot_hold_is_refused(tmp_path):
     assert not (tmp_path / "tuned").exists()
 
 
-def test_only_the_files_of_a_model_are_replaced(tmp_path):
+def test_only_the_files_of_an_earlier_save_are_replaced(tmp_path):
     task = task_of("llama")
     parts = from_transformers(task.model(tmp_path / "base"), task.processor())
-    own, stale = tmp_path / "config.json", tmp_path / "base/model-00001-of-00002.safetensors"
-    for file in (own, stale):
-        file.write_text("{}")
-    module = parts["model"]()
+    (tmp_path / "config.json").write_text("{}")
+    before, module = {each: each.read_bytes() for each in tmp_path.rglob("*.*")}, parts["model"]()
 
-    with pytest.raises(RejectedError, match=r"its config\.json would be lost"):
-        parts["adapter"].save_pretrained(module, tmp_path, merge=True)
-    parts["adapter"].save_pretrained(module, tmp_path / "base", merge=True)
+    for _ in range(2):
+        module.lm_head.weight.data += 1
+        parts["adapter"].save_pretrained(module, tmp_path / "tuned", merge=True)
+    for folder in (tmp_path, tmp_path / "base"):
+        with pytest.raises(RejectedError, match="would be lost"):
+            parts["adapter"].save_pretrained(module, folder, merge=True)
 
-    assert own.read_text() == "{}"
-    assert [each.name for each in tmp_path.rglob("*.safetensors")] == ["model.safetensors"]
+    assert torch.equal(task.kind.from_pretrained(tmp_path / "tuned").lm_head.weight, module.lm_head.weight)
+    assert {each: each.read_bytes() for each in before} == before
 
 
 def test_adapters_alone_are_refused_beside_a_random_frozen_layer(tmp_path):

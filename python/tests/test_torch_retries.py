@@ -88,6 +88,15 @@ def test_a_finished_run_returns_its_model_for_the_same_rows_and_functions(rows, 
     assert files(finished) == before
 
 
+def test_a_finished_run_is_logged_to_mlflow_once(rows, finished, tmp_path, monkeypatch):
+    monkeypatch.setenv("MLFLOW_TRACKING_URI", (tmp_path / "mlruns").as_uri())
+
+    for _ in range(2):  # The first one finds a run whose driver ended before it had logged it.
+        fit(rows, finished, functions())
+
+    assert len(mlflow.search_runs(search_all_experiments=True)) == 1
+
+
 def test_a_finished_run_is_refused_for_other_rows_or_functions(rows, finished):
     before, same = files(finished), functions()
 
@@ -96,6 +105,8 @@ def test_a_finished_run_is_refused_for_other_rows_or_functions(rows, finished):
 
     with pytest.raises(InvalidInputError, match="with which the run churn has finished"):
         fit(rows.where("id <> 123"), finished, same)
+    with pytest.raises(InvalidInputError, match="a shorter one is a new run"):
+        fit(rows, finished, same, rounds=4)
     for name, edited in {"predict": lambda model, rows: same["predict"](model, rows).sigmoid(), "loss": late}.items():
         with pytest.raises(InvalidInputError, match=f"^Invalid {name}: "):
             fit(rows, finished, same | {name: edited})
@@ -107,7 +118,7 @@ def test_a_finished_run_is_refused_for_other_rows_or_functions(rows, finished):
     [
         ({"rate": 0.0001}, r"optimizer: lr is 0\.0001 \(expected 0\.1, as in the run to resume"),
         ({"decay": 0.01}, r"optimizer: weight_decay is 0\.01 \(expected 0\.0,"),
-        ({"weight": 20.0}, "loss: its value has changed"),
+        ({"weight": 20.0}, "loss: its value on rare values has changed"),
         ({"gamma": 0.8}, "scheduler: "),
     ],
 )

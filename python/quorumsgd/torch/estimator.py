@@ -199,10 +199,11 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
             fitted = QuorumTorchModel(follow(fit.start, warnings.issue, self.progress))
         warnings.complete(fitted)
         manifest = json.loads(fitted._required_file("manifest.json"))
-        for resumption in [each for each in manifest.get("resumptions", []) if "restart" not in each][-1:]:
-            print(f"The run {manifest['run_id']} was resumed after round {resumption['after_round']}.")
+        resumptions = [each for each in manifest.get("resumptions", []) if "restart" not in each]
+        if resumptions and not fit.wasFinished():
+            print(f"The run {manifest['run_id']} was resumed after round {resumptions[-1]['after_round']}.")
         if logs:
-            tracking.log_fit(fitted.run_file)
+            tracking.log_fit(fitted.run_file, is_repeated=fit.wasFinished())
         fitted._resetUid(self.uid)
         return fitted.setParams(predictionCol=self._given("predictionCol"))
 

@@ -16,6 +16,7 @@ from quorumsgd.torch.rows import ID, Rows
 _MOST_ROWS = 1024
 _LONGEST_VALUE = 300
 _LONGEST_CAUSE = 300
+_SHORTEST_TELLING_TEXT = 6
 _PATH = re.compile(
     r"[^@\n]+\."
     r"(jpe?g|png|gif|bmp|webp|tiff?|dcm|nii|wav|flac|mp[34]|ogg|avi|mov|np[yz]|pt|h5|pdf|txt|json|xml|csv|bin|gz)",
@@ -30,12 +31,37 @@ def heading(error: BaseException) -> str:
         when = f" at step {rows.step}" if rows.training else " in an evaluation"
     else:
         when = "" if progress.step is None else f" at or after step {progress.step}"
-    cause = traceback.format_exception_only(error)[0].strip().partition("\n")[0][:_LONGEST_CAUSE]
+    cause = without_values(traceback.format_exception_only(error)[0]).strip().partition("\n")[0][:_LONGEST_CAUSE]
     first = f"The worker{progress.whose} failed{when} with {cause}\n"
     try:
         return first if rows is None else f"{first}The minibatch has {named(rows)}\n"
     except Exception:  # The user's code may have replaced them, or the memory may be full.
         return first
+
+
+def without_values(message: str) -> str:
+    """Hides the minibatch's texts in an exception's message, as in that of float("Ada"). Ids and paths stay."""
+    rows, texts = progress.rows, set[str]()
+    with suppress(Exception):  # as in the heading
+        assert rows is not None
+        for column in rows.arrow.columns:
+            texts.update(_texts(column))
+        if rows._has_id:
+            assert isinstance(rows._arrow, pa.RecordBatch)
+            texts.difference_update(rows._arrow.columns[-1].to_pylist())
+    for text in sorted((each for each in texts if not _is_path(each)), key=len, reverse=True):
+        message = message.replace(repr(text), "'...'")
+        if len(text) >= _SHORTEST_TELLING_TEXT and not text.isalpha():  # A mere word may belong to the message.
+            message = message.replace(text, "...")
+    return message
+
+
+def _texts(column: pa.Array) -> list[str]:
+    if pa.types.is_struct(column.type):
+        return [text for field in column.flatten() for text in _texts(field)]
+    if pa.types.is_nested(column.type):
+        return _texts(column.values)
+    return list(filter(None, column.to_pylist())) if pa.types.is_string(column.type) else []
 
 
 def named(rows: Rows) -> str:

@@ -143,12 +143,13 @@ def _traceback(error: BaseException) -> str:
     frames = error.__traceback__
     while frames is not None and frames.tb_frame.f_code.co_filename.startswith(own):
         frames = frames.tb_next
-    text = "".join(traceback.format_exception(type(error), error, frames or error.__traceback__))
-    if progress.whose is None:
-        return text
+    parts = traceback.format_exception(type(error), error, frames or error.__traceback__)
+    if progress.whose is None and progress.rows is None:
+        return "".join(parts)
     from quorumsgd.torch import failure
 
-    return failure.heading(error) + text
+    text = "".join(each if each.startswith("  File ") else failure.without_values(each) for each in parts)
+    return text if progress.whose is None else failure.heading(error) + text
 
 
 if __name__ == "__main__":

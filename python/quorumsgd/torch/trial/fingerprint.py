@@ -62,13 +62,18 @@ def of_loss(
             draws = torch.rand(len(block), generator=generator, dtype=torch.float32) - 0.5
             block.copy_(draws * math.sqrt(12 * len(view) / max(1, view.numel())) if view.dim() > 1 else draws / 2 + 0.5)
     batch = sample.take([row % len(sample) for row in range(min(batch_size, max(2, len(sample))))])
-    for rows in (_with_rare_values(batch, label, network.device), batch):
+    # A repair of `prepare` may concern just the made-up values.
+    prepare = _hash(_plain(getattr(network.definition.prepare, "__code__", None)))
+    probes, rare, found = {"": batch}, _with_rare_values(batch, label, network.device), []
+    if not rare.equals(batch):
+        probes[f" on rare values (prepared by {prepare})" if network.definition.prepare else " on rare values"] = rare
+    for where, rows in probes.items():
         with suppress(Exception):  # A model need not cope with made-up values.
             moved = Flat(buffers.to(network.device, copy=True))
             loss = network.gradient(network.minibatch(rows), 0, position, moved, gradient)
-            value = numbers("loss", "its value", [torch.tensor(loss)])
-            return value + numbers("loss", "its gradient", gradient.parts or network.views(gradient))
-    return []
+            found += numbers("loss", f"its value{where}", [torch.tensor(loss)])
+            found += numbers("loss", f"its gradient{where}", gradient.parts or network.views(gradient))
+    return found
 
 
 def _with_rare_values(batch: pa.RecordBatch, label: str, device: torch.device) -> pa.RecordBatch:

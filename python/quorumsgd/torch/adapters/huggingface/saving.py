@@ -1,6 +1,7 @@
 """Writes a tuned model, and makes sure that the folder computes what the module does."""
 
 import filecmp
+import json
 import tempfile
 import warnings
 from collections import defaultdict
@@ -18,6 +19,8 @@ from quorumsgd.torch.rejection import RejectedError
 
 # As a share of the spread of the outputs. A base of 16 bits has rounded some of its constants by less.
 _TOLERANCE = 0.01
+
+_LISTING = ".quorum-files.json"
 
 Inputs = Callable[[], list[dict[str, Tensor]]]
 
@@ -132,19 +135,22 @@ def _require_same(expected: Tensor, found: Tensor, advice: str) -> None:
 
 
 def _move(draft: Path, target: Path) -> None:
-    """Replaces the files of an earlier model. Its further weights go last; they could be loaded in place of the new."""
-    weights = "model.safetensors", "model-?????-of-?????.safetensors", "model.safetensors.index.json"
+    """Replaces the files of an earlier call, which has listed them. Other weights could be loaded in their place."""
+    listing = target / _LISTING
+    own = {target / name for name in json.loads(listing.read_text())} if listing.exists() else set()
     places = {file: target / file.relative_to(draft) for file in sorted(draft.rglob("*")) if file.is_file()}
     if (target / "README.md").exists():  # PEFT's is a blank form.
         places.pop(draft / "README.md", None)
-    if not any(target.glob("*.safetensors")) and not any(target.glob("*model*.bin")):
-        for file, place in places.items():
-            if place.exists() and not filecmp.cmp(file, place, shallow=False):
-                expected = f"a new one, or that of a model; its {place.name} would be lost"
-                raise RejectedError("folder for save_pretrained", target, expected)
+    weights = "model.safetensors", "model-?????-of-?????.safetensors", "model.safetensors.index.json"
     has_weights = any(any(draft.glob(each)) for each in weights)
     stale = {file for each in weights for file in target.glob(each) if has_weights} - set(places.values())
-    for file, place in places.items():
+    replaced = {place for file, place in places.items() if place.exists() and not filecmp.cmp(file, place, False)}
+    if foreign := (replaced | stale) - own:
+        expected = f"a new one, or one that it has written; its {min(foreign).name} would be lost"
+        raise RejectedError("folder for save_pretrained", target, expected)
+    names = sorted(str(each.relative_to(target)) for each in own.union(places.values()))
+    (draft / _LISTING).write_text(json.dumps(names))
+    for file, place in ({draft / _LISTING: listing} | places).items():
         place.parent.mkdir(parents=True, exist_ok=True)
         replace_synced(file, place)
     for file in stale:

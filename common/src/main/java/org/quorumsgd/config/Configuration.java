@@ -97,6 +97,7 @@ public final class Configuration implements Serializable {
         }
         this.values = Collections.unmodifiableMap(complete);
         PythonArguments.remember(value(Keys.PYTHON_ARGUMENTS));
+        Secrets.rememberOptions(value(Keys.DATA_OPTIONS));
     }
 
     /** Every key at its default. */

@@ -13,7 +13,7 @@ public final class PythonArguments {
 
     /** Further names, and the tokens of Hugging Face, OpenAI, GitHub and Databricks under any name. */
     private static final Pattern SECRET = Pattern.compile(
-            "(?is)(\\w*_)?(auth|pwd|pass)=.*|\\w+=\"?(hf_|sk-|gh[pousr]_|github_pat_|dapi)[\\w-]{30,}\"?");
+            "(?is)(\\w*_)?(auth|pwd|pass)=.*|\\w+_key=\"?[a-z0-9]{32,}\"?|\\w+=\"?(hf_|sk-|gh[pousr]_|github_pat_|dapi)[\\w-]{30,}\"?");
 
     /** A shorter value may well occur by itself as an ordinary word. */
     private static final int SHORTEST_TELLING_VALUE = 12;

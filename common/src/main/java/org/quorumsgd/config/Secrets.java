@@ -44,6 +44,9 @@ public final class Secrets {
             pattern("(\\bbearer\\s{1,9})(?=[^\\s\"']{0,99}\\d)[\\w.~+/=-]{8,}"),
             // some.secret.key = value, but not the folder secret=value of a table
             pattern("((?<!/)" + WORD + REST_OF_KEY + QUOTE + SPACE + "=" + SPACE + QUOTE + ")" + VALUE),
+            // of ODBC and of Oracle's JDBC
+            pattern("(;" + SPACE + "pwd=)" + VALUE),
+            pattern("(jdbc:oracle:\\w{1,9}:[^/\\s@:]{1,99}/)[^@\\s]{1,500}(?=@)"),
             // of signed addresses
             pattern("((?<!\\w)sig=)" + VALUE),
             // "someToken": "value"
@@ -126,6 +129,19 @@ public final class Secrets {
     }
 
     private static Object maskedOf(Object element) {
-        return element instanceof String text ? masked(text) : element;
+        return element instanceof String text ? masked(wholeValueMasked(text)) : element;
+    }
+
+    /** Lets the values of options {@code name=value} be masked whole, whatever their characters. */
+    static void rememberOptions(List<String> options) {
+        options.stream()
+                .filter(option ->
+                        !option.contains(MASK) && !wholeValueMasked(option).equals(option))
+                .forEach(option -> remember(option, wholeValueMasked(option)));
+    }
+
+    private static String wholeValueMasked(String option) {
+        String name = option.substring(0, Math.max(0, option.indexOf('=')));
+        return name.matches("(?i)[\\w.-]*" + SECRET) ? name + "=" + MASK : option;
     }
 }

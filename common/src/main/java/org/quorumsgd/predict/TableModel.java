@@ -84,8 +84,12 @@ public final class TableModel {
         }
         Path manifest = directory.resolve("manifest.json");
         if (Files.exists(manifest) && !unfinished) {
+            Path real = directory.toRealPath();
+            boolean awaitsGate = real.getParent() != null
+                    && Files.exists(real.resolveSibling(
+                            NightlyFiles.held(real.getFileName().toString())));
             Manifest.fromJson(manifest.toString(), Files.readAllBytes(manifest))
-                    .requireDone(directory.toString(), "TableModel.loadUnfinished");
+                    .requireDone(directory.toString(), awaitsGate, "TableModel.loadUnfinished");
         }
         if (Files.exists(manifest)
                 && !directory.endsWith(DeliveredModel.FIRST)

@@ -288,13 +288,16 @@ public record Manifest(
     /**
      * Refuses the model of a run that is not done.
      *
+     * @param awaitsGate whether a nightly batch has yet to check it
      * @param option what opens it all the same
      */
-    public void requireDone(String directory, String option) {
-        if (status != RunStatus.DONE) {
-            throw InvalidInputException.of("Invalid run directory: " + directory
-                    + " (expected a finished run; its status is "
-                    + status.name().toLowerCase(Locale.ROOT) + ", so resume it, or open it with " + option + ")");
+    public void requireDone(String directory, boolean awaitsGate, String option) {
+        if (status != RunStatus.DONE || awaitsGate) {
+            String state = status == RunStatus.DONE
+                    ? "the gate has not checked this model"
+                    : "its status is " + status.name().toLowerCase(Locale.ROOT);
+            throw InvalidInputException.of("Invalid run directory: " + directory + " (expected a finished run; " + state
+                    + ", so resume it, or open it with " + option + ")");
         }
     }
 

@@ -17,6 +17,11 @@ public final class NightlyFiles {
 
     private NightlyFiles() {}
 
+    /** Returns the name of the file that lies beside a run until the gate has passed it. */
+    public static String held(String run) {
+        return "." + run + ".held";
+    }
+
     /** Returns whether the content of {@link #REFUSED} says that the run was withdrawn after its delivery. */
     public static boolean isWithdrawal(String reason) {
         return reason.startsWith("Withdrawn");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -14,6 +15,9 @@ final class PythonArgumentsTest {
                 "hub_token=madeup",
                 "password=one, \"madeup\"; three",
                 "db_pass=madeup",
+                "wandb_key=madeup0123456789madeup0123456789ab",
+                "dsn=DSN=crm;UID=me;PWD=madeup",
+                "source=jdbc:oracle:thin:me/madeup@db",
                 "store=postgresql://me:madeup@db/features",
                 "weights_path=https://example.org/w.pt?sig=madeup",
                 "options={\"api_key\": \"madeup\"}",
@@ -24,6 +28,15 @@ final class PythonArgumentsTest {
 
         assertThat(PythonArguments.masked(List.of(argument))).containsExactly(argument.split("=", 2)[0] + "=*********");
         assertThat(Secrets.masked(configuration.render() + argument)).doesNotContain("madeup");
+    }
+
+    @Test
+    void thePasswordOfAReaderIsMaskedWholeToo() {
+        Configuration configuration =
+                new Configuration(Map.of(Keys.DATA_OPTIONS, List.of("password=a&madeup; madeup")));
+
+        assertThat(Secrets.masked(configuration.render()) + Secrets.masked(configuration.asMap()))
+                .doesNotContain("madeup");
     }
 
     @ParameterizedTest

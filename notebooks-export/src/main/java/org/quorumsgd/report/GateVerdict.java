@@ -29,7 +29,7 @@ public record GateVerdict(String kind, String text) {
             String reason = new String(run.read(NightlyFiles.REFUSED), StandardCharsets.UTF_8).strip();
             return Optional.of(new GateVerdict(NightlyFiles.isWithdrawal(reason) ? WITHDRAWN : "refused", reason));
         }
-        if (run.parent().has("." + run.name() + ".held")) {
+        if (run.parent().has(NightlyFiles.held(run.name()))) {
             return Optional.of(new GateVerdict(PENDING, "The gate has not checked the model."));
         }
         if (!run.has("gate.json")) {

@@ -153,19 +153,18 @@ public record BatchNotification(String target, Duration patience) {
         return rows;
     }
 
-    /** For a log: the path and the query of a web hook are its password. */
+    /** For a log: the path and the query of a web hook are its password, and a command may hold one. */
     public String addressee() {
         if (!isUrl(target)) {
-            return Secrets.masked(target);
+            return Secrets.masked(target.strip().split("\\s", 2)[0]) + " ...";
         }
         String host = target.replaceAll("^(https?://)(?:[^/?#]*@)?([^/?#]*).*", "$1$2");
         return host.equals(target) ? target : host + "/...";
     }
 
-    /** Spark's records show of it what a log does, and of a command its first word. */
+    /** Spark's records show of it what a log does. */
     public void hideFromRecords() {
-        RecordedCommand.replace(
-                target, isUrl(target) ? addressee() : target.strip().split("\\s", 2)[0] + " ...");
+        RecordedCommand.replace(target, addressee());
     }
 
     private void post(String json) throws IOException, InterruptedException {

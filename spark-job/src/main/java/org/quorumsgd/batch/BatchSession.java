@@ -96,7 +96,7 @@ public final class BatchSession {
     private void prepare(Problems problems, String locked) throws IOException {
         retraining = request.check(hadoop, problems);
         if (request.resumes() && problems.isEmpty()) {
-            application.lock(locked);
+            application.lockBatch(locked);
         }
         if (retraining.isPresent()) {
             retraining.get().setAsideUndelivered(console);

@@ -52,7 +52,7 @@ final class SimulateCommand implements Callable<Integer> {
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
         try (SparkApplication application = SparkApplication.ofTraining(request.id(), hadoop, request.output())) {
             if (options.resume()) {
-                application.lock(request.id());
+                application.lock();
             }
             PlannedSimulation plan =
                     PlannedSimulation.of(options.resume() ? request.resuming() : request, hadoop, problems);

@@ -93,7 +93,7 @@ final class TrainCommand implements Callable<Integer> {
         try (SparkApplication application = SparkApplication.ofTraining(id, hadoop, output);
                 SharedSurveys surveys = new SharedSurveys()) {
             if (runOptions.resume()) {
-                application.lock(id);
+                application.lock();
             }
             Planner planner = application.planner(RunConsole.talking(console));
             Problems problems = new Problems();

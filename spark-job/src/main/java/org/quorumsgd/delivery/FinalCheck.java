@@ -55,7 +55,7 @@ public final class FinalCheck {
      */
     public static Objections of(SparkSession session, PlannedRun plan, Optional<RunDirectory> lastGood)
             throws IOException {
-        SavedRun run = SavedRun.open(plan.existingDirectory().path().toString(), plan.hadoop(), List.of());
+        SavedRun run = SavedRun.openUnfinished(plan.existingDirectory().path().toString(), plan.hadoop(), List.of());
         SavedRun first = run.firstRun(List.of());
         Preprocessing preprocessing = first.preparation();
         Optional<AssignedRows> table = plan.experiment().workload().assignedRows(session);

@@ -117,6 +117,10 @@ final class AtomicFile {
         return OBJECT_STORES.contains(fileSystem.getUri().getScheme());
     }
 
+    static boolean renamesInOneStep(FileSystem fileSystem) {
+        return Durable.isLocal(fileSystem) || "hdfs".equals(fileSystem.getUri().getScheme());
+    }
+
     private static boolean isAzure(FileSystem fileSystem) {
         return AZURE.contains(fileSystem.getUri().getScheme());
     }

@@ -1,6 +1,7 @@
 package org.quorumsgd.files;
 
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FileStatus;
@@ -56,6 +58,9 @@ public final class Checkpoints {
     private final int kept;
     /** Name of the one that the run goes on from; empty for none. */
     private String inUse = "";
+
+    /** The names of those that were found to be of no use. */
+    private final Set<String> rejected = ConcurrentHashMap.newKeySet();
 
     private final Fence fence;
     private final AtomicLong progress = new AtomicLong();
@@ -178,6 +183,7 @@ public final class Checkpoints {
             rename(path, target);
             Durable.syncName(fileSystem, target);
         }
+        rejected.remove(target.getName());
         deleteSuperfluous();
     }
 
@@ -194,12 +200,14 @@ public final class Checkpoints {
         });
     }
 
-    /** A half-written checkpoint does not count among those that are kept. */
+    /** A half-written or rejected checkpoint does not count among those that are kept. */
     private void deleteSuperfluous() {
         try {
             int complete = 0;
             for (Path checkpoint : newestFirst()) {
-                if (complete < kept && fileSystem.exists(new Path(checkpoint, STATE_SHA256))) {
+                if (complete < kept
+                        && !rejected.contains(checkpoint.getName())
+                        && fileSystem.exists(new Path(checkpoint, STATE_SHA256))) {
                     complete++;
                 } else if (!checkpoint.getName().equals(inUse)) {
                     deleteUnneeded(checkpoint);
@@ -233,7 +241,7 @@ public final class Checkpoints {
      * The newest checkpoint of this experiment all of whose files are what they were when it was written.
      *
      * @param verifier what it does not confirm is read here, so an executor without access to the files costs no checkpoint
-     * @throws InvalidInputException when the directory of checkpoints cannot be read, which does not mean that there are none
+     * @throws InvalidInputException when one or their directory cannot be read, which does not mean that it is damaged
      */
     public Optional<Checkpoint> newestIntact(Verifier verifier) {
         for (Path path : readable()) {
@@ -241,8 +249,13 @@ public final class Checkpoints {
                 Checkpoint found = read(path, verifier);
                 inUse = path.getName();
                 return Optional.of(found);
-            } catch (InvalidInputException | IOException e) {
+            } catch (InvalidInputException | FileNotFoundException | EOFException e) {
                 LOG.warn("Checkpoint {} is not used: {}", path, e.getMessage());
+                rejected.add(path.getName());
+            } catch (IOException e) {
+                throw InvalidInputException.of(
+                        "Invalid checkpoint of the run to resume: " + path + " (expected one that can be read: "
+                                + UnwrittenException.reason(e) + "; delete it to go without)");
             }
         }
         return Optional.empty();

@@ -19,7 +19,7 @@ final class GrowingFile {
         if (AtomicFile.isObjectStore(files)) {
             return spooled(files, file, fence);
         }
-        if (!Durable.isLocal(files) && !"hdfs".equals(files.getUri().getScheme())) { // An open file cannot be renamed.
+        if (!AtomicFile.renamesInOneStep(files)) { // An open file cannot be renamed.
             fence.check(files);
             return new FlushedStream(files.create(file, true));
         }

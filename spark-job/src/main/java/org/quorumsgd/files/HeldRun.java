@@ -54,6 +54,10 @@ public record HeldRun(RunDirectory run) {
         return GateVerdict.of(run).filter(GateVerdict::isWithdrawn).isPresent();
     }
 
+    public static boolean awaitsGate(Directory run) throws IOException {
+        return GateVerdict.of(run).filter(GateVerdict::isPending).isPresent();
+    }
+
     public void refuseWithdrawn() throws IOException {
         run.write(NightlyFiles.REFUSED, out -> out.write(WITHDRAWN.getBytes(StandardCharsets.UTF_8)));
     }
@@ -74,7 +78,9 @@ public record HeldRun(RunDirectory run) {
             aside = beside("refused-" + attempt);
         }
         run.checkWriter();
-        if (!run.fileSystem().rename(run.path(), aside)) {
+        if (AtomicFile.renamesInOneStep(run.fileSystem())) { // It fails if a successor has used the name meanwhile.
+            AtomicFile.rename(run.fileSystem(), run.path(), aside);
+        } else if (!run.fileSystem().rename(run.path(), aside)) {
             throw new IOException("cannot rename " + run.path() + " to " + aside);
         }
         return aside;

@@ -13,7 +13,7 @@ import org.quorumsgd.run.RunIds;
 
 /** The directory {@code <out>/NAME-last-good/LABEL}, which stands for the newest delivered run of a nightly batch. */
 public record LastGoodLink(HadoopDirectory directory) {
-    private static final String SUFFIX = "-last-good";
+    static final String SUFFIX = "-last-good";
 
     public static LastGoodLink of(Configuration hadoop, String output, String batch, String label) throws IOException {
         return new LastGoodLink(HadoopDirectory.of(hadoop, output + "/" + RunIds.safe(batch) + SUFFIX + "/" + label));

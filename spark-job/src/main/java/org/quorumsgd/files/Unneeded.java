@@ -1,6 +1,7 @@
 package org.quorumsgd.files;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.slf4j.Logger;
@@ -14,7 +15,12 @@ final class Unneeded {
 
     static void deleteIfEmpty(FileSystem fileSystem, Path directory) {
         try {
-            fileSystem.delete(directory, false);
+            if (!Durable.isLocal(fileSystem)) {
+                fileSystem.delete(directory, false);
+            } else if (Files.isDirectory(Durable.local(fileSystem, directory))) {
+                Files.delete(
+                        Durable.local(fileSystem, directory)); // Hadoop would look first, and then delete everything.
+            }
         } catch (IOException e) {
             LOG.debug("{} stays", directory, e);
         }

@@ -16,6 +16,7 @@ import org.apache.hadoop.fs.FSError;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.run.BatchCommands;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +74,19 @@ public final class WriterLock implements Closeable {
         return new WriterLock(hadoop, run.fileSystem(), new Path(out), name, 0).taken(run.path());
     }
 
+    /** Takes the lock of a single run. That of a run inside a batch is the batch's. */
+    public static WriterLock ofRun(Configuration hadoop, String out, String id) throws IOException {
+        RunDirectory.exists(hadoop, out, id);
+        HadoopDirectory around = HadoopDirectory.of(hadoop, out);
+        return around.exists() && around.has(BatchCommands.FILE)
+                ? take(
+                        hadoop,
+                        around.parent().path(),
+                        around.name().replaceFirst("-\\d{4}-\\d\\d-\\d\\d$", ""),
+                        around.name())
+                : take(hadoop, out, id, id);
+    }
+
     /**
      * Takes the lock of a run among the attempts of its task. A later attempt takes over at once, because Spark has given up the earlier one.
      *
@@ -109,6 +123,9 @@ public final class WriterLock implements Closeable {
             signs.setDaemon(true);
             signs.start();
             AtomicFile.abortAll(files, directory);
+            if (isNightly(directory)) {
+                AtomicFile.abortAll(files, new Path(directory.getParent(), name + LastGoodLink.SUFFIX));
+            }
             leftovers.forEach(Claim::clear);
             PrivateDirectory.make(files, own.scratch());
             before.and(directory, own.mark()).putInto(hadoop);
@@ -183,9 +200,12 @@ public final class WriterLock implements Closeable {
         }
     }
 
+    private boolean isNightly(Path directory) {
+        return self.rank() == 0 && !directory.getName().equals(name);
+    }
+
     private InvalidInputException refusal(Path directory, String holder) {
-        boolean isNightly = self.rank() == 0 && !directory.getName().equals(name);
-        return InvalidInputException.of("Invalid " + (isNightly ? "batch: " + name : "run: " + directory)
+        return InvalidInputException.of("Invalid " + (isNightly(directory) ? "batch: " + name : "run: " + directory)
                 + " is being written by " + holder + " (expected one writer at a time; wait for it, or end it)");
     }
 

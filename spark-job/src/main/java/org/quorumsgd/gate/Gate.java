@@ -103,6 +103,6 @@ public final class Gate {
     }
 
     private static SavedRun saved(RunDirectory run, PlannedRun plan) throws IOException {
-        return SavedRun.open(run.path().toString(), plan.hadoop(), List.of());
+        return SavedRun.openUnfinished(run.path().toString(), plan.hadoop(), List.of());
     }
 }

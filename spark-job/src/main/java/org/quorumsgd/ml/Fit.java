@@ -47,6 +47,8 @@ final class Fit {
     /** Whether the run has ended early, and has left checkpoints from which it can go on. */
     private volatile boolean isLeftToResume;
 
+    private volatile boolean wasFinished;
+
     /**
      * @param outputDir where the run is kept
      * @param isResumable whether the estimator can continue a run
@@ -113,7 +115,7 @@ final class Fit {
                         }
                     });
                 }
-                try (WriterLock lock = WriterLock.take(hadoop, output().toString(), id, id)) {
+                try (WriterLock lock = WriterLock.ofRun(hadoop, output().toString(), id)) {
                     complete(training, planner.plan(preparation.of(planner, table)), lock);
                     return reader.read(new Path(output(), id).toString(), hadoop);
                 }
@@ -123,6 +125,10 @@ final class Fit {
 
     boolean isKept() {
         return outputDir.isPresent();
+    }
+
+    boolean wasFinished() {
+        return wasFinished;
     }
 
     boolean isLeftToResume() {
@@ -138,7 +144,8 @@ final class Fit {
     }
 
     private void complete(GuestTraining training, PlannedRun run, WriterLock lock) throws IOException {
-        if (run.isComplete() && !run.existingDirectory().files().has(Fingerprint.FILE)) {
+        wasFinished = run.isComplete();
+        if (wasFinished && !run.existingDirectory().files().has(Fingerprint.FILE)) {
             throw InvalidInputException.of("Invalid resume: " + id
                     + " (expected a run that has recorded its functions; QuorumTorchModel.load opens "
                     + new Path(output(), id) + ")");

@@ -124,6 +124,11 @@ public final class PythonFit {
         return fit.isLeftToResume() ? fit.output().toString() : null;
     }
 
+    /** Returns whether an earlier fit had finished the run. */
+    public boolean wasFinished() {
+        return fit.wasFinished();
+    }
+
     public String id() {
         return fit.id;
     }

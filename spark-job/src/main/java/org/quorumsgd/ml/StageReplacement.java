@@ -30,7 +30,7 @@ public final class StageReplacement implements Closeable {
         }
         StagedDirectory.recover(files, target);
         if (files.exists(target)) {
-            boolean isStage = files.exists(new Path(target, "metadata"));
+            boolean isStage = hasParameters(files, new Path(target, "metadata"));
             for (FileStatus entry : files.listStatus(target)) {
                 String name = entry.getPath().getName();
                 if (!name.matches(OF_A_STAGE) || !(isStage || name.startsWith("."))) {
@@ -40,6 +40,12 @@ public final class StageReplacement implements Closeable {
             }
         }
         staged = StagedDirectory.open(files, target, false);
+    }
+
+    /** An Iceberg table has metadata and data too, but no parts of Spark's in the former. */
+    private static boolean hasParameters(FileSystem files, Path metadata) throws IOException {
+        return files.exists(metadata)
+                && files.listStatus(metadata, file -> file.getName().startsWith("part-")).length > 0;
     }
 
     /** Refuses a path with any content, into which pyspark would write even without {@code overwrite()}. */

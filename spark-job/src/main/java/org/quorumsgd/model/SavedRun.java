@@ -79,12 +79,13 @@ public record SavedRun(
      */
     public SavedRun finished(String option) throws IOException {
         if (!directory.has(NightlyFiles.REFUSED)) {
-            Manifest.fromJson(MANIFEST, bytes(directory, MANIFEST)).requireDone(directory.path(), option);
+            Manifest.fromJson(MANIFEST, bytes(directory, MANIFEST))
+                    .requireDone(directory.path(), HeldRun.awaitsGate(directory), option);
         }
         return this;
     }
 
-    /** Opens whatever model a run has saved, also if it has ended early. */
+    /** Opens whatever model a run has saved, also if it has ended early or awaits its gate. */
     public static SavedRun openUnfinished(
             String path, org.apache.hadoop.conf.Configuration hadoop, List<String> overrides) throws IOException {
         HadoopDirectory directory = HadoopDirectory.of(hadoop, path);

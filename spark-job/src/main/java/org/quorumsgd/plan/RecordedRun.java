@@ -15,6 +15,7 @@ import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.PythonArguments;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.Shuffle;
@@ -85,10 +86,22 @@ public final class RecordedRun {
         for (Key<?> key : keys) {
             Object was = key.equals(Keys.ALGORITHM) ? before.algorithm() : before.value(key);
             Object is = key.equals(Keys.ALGORITHM) ? configuration.algorithm() : configuration.value(key);
-            if (before.decidesResult(key) && !was.equals(is) && !was.toString().equals(Secrets.masked(is.toString()))) {
+            if (before.decidesResult(key)
+                    && !was.equals(is)
+                    && !masked(key, was).equals(masked(key, is))) {
                 problems.invalid(key.name(), configuration.text(key), before.text(key) + ", " + same);
             }
         }
+    }
+
+    /** A manifest has no secrets, so they cannot be compared. */
+    private static String masked(Key<?> key, Object value) {
+        if (!(value instanceof List<?> list)) {
+            return Secrets.masked(value.toString());
+        }
+        List<String> texts = list.stream().map(Object::toString).toList();
+        return Secrets.masked(Map.of("", key.equals(Keys.PYTHON_ARGUMENTS) ? PythonArguments.masked(texts) : texts))
+                .toString();
     }
 
     /** Returns the configuration with the behaviour version, the table preset's choices, the order of rows and the way of reading that the run started with; earlier versions always stored that order. */
@@ -115,16 +128,21 @@ public final class RecordedRun {
         Configuration before = configuration(manifest);
         for (Key<? extends Optional<?>> limit : List.of(Keys.TIME_LIMIT_SECONDS, Keys.STOP_AFTER_ROUND)) {
             if (manifest.status() == RunStatus.DONE
-                    && before.value(limit).isPresent()
                     && !before.text(limit).equals(experiment.configuration().text(limit))) {
                 problems.invalid(
                         limit.name(),
                         experiment.configuration().text(limit),
                         before.text(limit) + ", with which run " + manifest.runId()
-                                + " has ended; a longer one is a new run");
+                                + " has ended; another one is a new run");
             }
         }
         long done = experiment.length().planned(before);
+        if (manifest.status() == RunStatus.DONE && experiment.plannedRounds() < done) {
+            problems.invalid(
+                    "number of rounds",
+                    experiment.plannedRounds(),
+                    done + ", with which run " + manifest.runId() + " has ended; a shorter one is a new run");
+        }
         if (manifest.status() == RunStatus.DONE && experiment.plannedRounds() > done) {
             problems.invalid(
                     "number of rounds",

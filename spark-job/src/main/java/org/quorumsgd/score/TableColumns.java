@@ -71,10 +71,14 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
 
     /** Checks that {@code --overwrite} replaces scores, which have one of the model's columns. */
     void checkReplaceable(List<String> predicted) {
+        // Many other tables have a probability, such as those of sales opportunities.
+        List<String> telling = predicted.stream()
+                .filter(name -> predicted.size() == 1 || !name.equals("probability"))
+                .toList();
         if (to.existing() == ScoreDestination.Existing.OVERWRITE
-                && !predicted.isEmpty()
-                && predicted.stream().allMatch(name -> find(schema, name).isEmpty())) {
-            throw to.invalid("a table of earlier scores; it has no column " + String.join(" or ", predicted)
+                && !telling.isEmpty()
+                && telling.stream().allMatch(name -> find(schema, name).isEmpty())) {
+            throw to.invalid("a table of earlier scores; it has no column " + String.join(" or ", telling)
                     + ", so --overwrite would delete other rows");
         }
     }

@@ -195,8 +195,8 @@ final class FinalTraining {
     }
 
     private Optional<Task> task(RunDirectory run) throws IOException {
-        SavedRun saved =
-                SavedRun.open(run.path().toString(), first.hadoop(), List.of()).firstRun(List.of());
+        SavedRun saved = SavedRun.openUnfinished(run.path().toString(), first.hadoop(), List.of())
+                .firstRun(List.of());
         return Optional.ofNullable(saved.preparation()).map(Preprocessing::task);
     }
 

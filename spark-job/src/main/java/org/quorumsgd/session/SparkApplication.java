@@ -94,27 +94,34 @@ public final class SparkApplication implements AutoCloseable {
         }
     }
 
+    /** Makes this application the only writer of its directory, until it is closed. A command that resumes calls this before it looks at that. */
+    public WriterLock lock() throws IOException {
+        return lock != null ? lock : held(WriterLock.ofRun(hadoop, output.orElseThrow(), id));
+    }
+
     /**
-     * Makes this application the only writer of its directory, until it is closed. A command that resumes calls this before it looks at that.
+     * Does the same for a batch.
      *
-     * @param name the id, or what the nights of a batch have in common
+     * @param name the id, or what its nights have in common
      */
-    public WriterLock lock(String name) throws IOException {
-        if (lock == null) {
-            lock = WriterLock.take(hadoop, output.orElseThrow(), name, id);
-            afterTheContext.push(lock);
-        }
-        return lock;
+    public void lockBatch(String name) throws IOException {
+        held(WriterLock.take(hadoop, output.orElseThrow(), name, id));
+    }
+
+    private WriterLock held(WriterLock taken) {
+        lock = taken;
+        afterTheContext.push(taken);
+        return taken;
     }
 
     /** @throws InvalidInputException if a run that is done was trained on other data than today's */
     public void requireSameData(PlannedRun done) throws IOException {
-        RunLauncher.requireSameData(done, this::context, lock(id).scratch());
+        RunLauncher.requireSameData(done, this::context, lock().scratch());
     }
 
     /** Trains in the context. From now on, a signal stops training after the current round instead of ending the process. */
     public <E extends Exception> ExitCode train(RunConsole console, Training<E> training) throws IOException, E {
-        WriterLock held = lock(id);
+        WriterLock held = lock();
         Interruption signals = new Interruption();
         interruption = signals;
         JavaSparkContext started = context();

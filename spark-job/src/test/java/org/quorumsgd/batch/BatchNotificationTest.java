@@ -29,6 +29,8 @@ final class BatchNotificationTest {
                 .isEqualTo("https://hooks.example.com/...");
         assertThat(new BatchNotification("mail -s token=secret ops").addressee())
                 .doesNotContain("secret");
+        assertThat(new BatchNotification("curl -d @- https://hooks.example.com/T0/B0/xyz").addressee())
+                .isEqualTo("curl ...");
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.quorumsgd.predict.TableModel;
 /** Only a finished and intact model predicts, and it does not pass for one of other rows. */
 @Tag("slow")
 final class UsableModelTest {
-    private static final Path PENGUINS = JobProcess.REPOSITORY.resolve("examples/penguins.csv");
+    private static final Path PENGUINS = Path.of("../examples/penguins.csv");
 
     @TempDir
     private static Path directory;
@@ -75,6 +75,15 @@ final class UsableModelTest {
         assertThat(TableModel.loadUnfinished(run).columns()).contains("species");
         succeeds(InProcess.run("score", run.toString(), "--unfinished"));
         succeeds(command("train", "warm", from, "--set=start-from-unfinished=true"));
+    }
+
+    @Test
+    void aRunThatAwaitsItsGateIsUnfinished() throws IOException {
+        Path run = copy("night");
+        Files.createFile(directory.resolve(".night.held"));
+
+        assertThatThrownBy(() -> TableModel.load(run)).hasMessageContaining("the gate has not checked");
+        assertThat(refusal(InProcess.run("score", run.toString()))).contains("the gate has not checked");
     }
 
     @Test

@@ -176,6 +176,18 @@ final class CheckpointsTest {
     }
 
     @Test
+    void aDamagedCheckpointDoesNotDisplaceANewOneOfAnEarlierRound() throws IOException {
+        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 1);
+        checkpoints.commit(checkpoints.begin(8), 16, state(8), Selection.START, Map.of(), Map.of());
+        Files.writeString(directory.resolve("run/checkpoints/round-000000008/state.json"), "{}");
+        assertThat(checkpoints.newestIntact(Verifier.NONE)).isEmpty();
+
+        checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), Map.of());
+
+        assertThat(directory.resolve("run/checkpoints").toFile().list()).containsExactly("round-000000001");
+    }
+
+    @Test
     void vectorsThatAreNotBesideTheirStateArePassedOver() throws IOException {
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
         checkpoints.commit(checkpoints.begin(7), 14, state(7), Selection.START, Map.of(), Map.of());

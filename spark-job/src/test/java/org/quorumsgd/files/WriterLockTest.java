@@ -188,6 +188,20 @@ final class WriterLockTest {
     }
 
     @Test
+    void aNightAbortsWhatAnotherHasBegunToPublishAndLocksItsRuns() throws IOException {
+        Path link = Files.createDirectories(out.resolve("n-last-good/model"));
+        Files.createFile(link.resolve(".last-good.txt." + UUID.randomUUID() + ".tmp"));
+        Path night = Files.createDirectory(out.resolve("n-2026-01-02"));
+        Files.createFile(night.resolve("batch.json"));
+
+        try (WriterLock batch = WriterLock.take(hadoop("2"), out.toString(), "n", "n-2026-01-02")) {
+            assertThat(link).isEmptyDirectory();
+            assertThatThrownBy(() -> WriterLock.ofRun(hadoop("20"), night.toString(), "model"))
+                    .hasMessageStartingWith("Invalid batch: n is being written by process ");
+        }
+    }
+
+    @Test
     void aWrongTimeoutIsOneLine() {
         assertThatThrownBy(() -> take(hadoop("1")))
                 .hasMessage("Invalid spark.hadoop.quorum.writer.timeout: 1 (expected at least 2 whole seconds)");

@@ -61,7 +61,7 @@ public final class WholeRunContender implements Contender {
 
     private void train() throws IOException {
         PlannedRun run = Planner.withoutGpuCheck(hadoop).plan(Request.of(configuration, output, "run-" + runs++));
-        try (WriterLock lock = WriterLock.take(hadoop, output, run.id(), run.id())) {
+        try (WriterLock lock = WriterLock.ofRun(hadoop, output, run.id())) {
             new RunLauncher(context, Interruption.never(), RunConsole.silent(), lock.scratch())
                     .launch(run, Instant.now());
         }

@@ -86,7 +86,8 @@ class Rows(Mapping[str, Any]):
         """The same rows as a `pyarrow.RecordBatch`."""
         if isinstance(self._arrow, Section):
             (self._copy_uncompiled if "torch._dynamo" in sys.modules else self._copy_section)()
-        return self._arrow.select(range(self._arrow.num_columns - 1)) if self._has_id else self._arrow
+        batch: pa.RecordBatch = self._arrow
+        return batch.select(range(batch.num_columns - 1)) if self._has_id else batch
 
     @arrow.setter
     def arrow(self, batch: pa.RecordBatch) -> None:

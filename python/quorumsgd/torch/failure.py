@@ -49,7 +49,7 @@ def without_values(message: str) -> str:
         if rows._has_id:
             assert isinstance(rows._arrow, pa.RecordBatch)
             texts.difference_update(rows._arrow.columns[-1].to_pylist())
-    for text in sorted((each for each in texts if not _is_path(each)), key=len, reverse=True):
+    for text in sorted((each for each in texts if not is_path(each)), key=len, reverse=True):
         message = message.replace(repr(text), "'...'")
         if len(text) >= _SHORTEST_TELLING_TEXT and not text.isalpha():  # A mere word may belong to the message.
             message = message.replace(text, "...")
@@ -74,12 +74,12 @@ def named(rows: Rows) -> str:
     flat = table.flatten()  # An image may be a struct with its path.
     for name, column in zip(flat.column_names, flat.columns, strict=True):
         values = column.to_pylist() if pa.types.is_string(column.type) else []
-        if any(values) and all(_is_path(each) for each in values if each):
+        if any(values) and all(is_path(each) for each in values if each):
             return _listed(name, values)
     return f"the rows in {_saved(table)} on {platform.node()}; with an id column, errors name them"
 
 
-def _is_path(text: str) -> bool:
+def is_path(text: str) -> bool:
     return len(text) <= _LONGEST_VALUE and _PATH.fullmatch(text) is not None
 
 

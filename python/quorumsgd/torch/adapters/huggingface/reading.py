@@ -2,8 +2,10 @@
 
 import io
 import math
+import re
 import reprlib
 from collections.abc import Mapping
+from contextlib import suppress
 from functools import cached_property
 from typing import Any
 
@@ -67,9 +69,14 @@ def image(value: Any, name: str) -> Any:
 
 
 def invalid(what: str, column: str, value: Any, expected: str) -> RejectedError:
-    """Shows a wrong label or number. What people have written or pictured is only located."""
-    if what in _CONTENT and value and isinstance(value, str | bytes | list | dict):
-        place = "" if progress.rows is None else f" among {failure.named(progress.rows)}"
+    """Shows a wrong label, number or path. What people have written or pictured is only located."""
+    is_prose = isinstance(value, str | list | dict) and re.search(r"\w \w+ \w|@", str(value)) is not None
+    is_content = what in _CONTENT and isinstance(value, str | bytes | list | dict)
+    if value and (is_content or is_prose) and not (isinstance(value, str) and failure.is_path(value)):
+        place = ""
+        if progress.rows is not None and progress.whose is not None:  # Only training may leave a file of rows.
+            with suppress(OSError):
+                place = f" among {failure.named(progress.rows)}"
         return RejectedError(f"{what} in column {column}", f"a {type(value).__name__}{place}", expected)
     shown = "null" if value is None else f"{value:g}" if isinstance(value, float) else reprlib.repr(value)
     return RejectedError(f"{what} in column {column}", shown, expected)

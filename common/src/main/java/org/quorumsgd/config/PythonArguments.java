@@ -9,7 +9,9 @@ public final class PythonArguments {
     private static final Pattern HARMLESS =
             Pattern.compile("(?is)(\\w*_)?(pad|bos|eos|unk|sep|cls|mask|start|end|stop)_token(_id)?=.*"
                     + "|\\w+_(col|column|type|file|path|dir)=[^:=]*"
-                    + "|\\w+=(true|false|null|-?\\d{0,5}(\\.\\d+)?(e-?\\d+)?)");
+                    + "|\\w+_token=(<.*>|\\[.*])|\\w+_token_id=\\d+|token_\\w+=([a-z]{1,8}|\\d{1,9})"
+                    + "|\\w+=(true|false|null)?"
+                    + "|(?!\\w*(passw|pwd|secret))\\w+=-?\\d{0,5}(\\.\\d+)?(e-?\\d+)?");
 
     /** Further names, and the tokens of Hugging Face, OpenAI, GitHub and Databricks under any name. */
     private static final Pattern SECRET = Pattern.compile(

@@ -31,6 +31,11 @@ final class PythonArgumentsTest {
     }
 
     @Test
+    void aPasswordMayBeANumber() {
+        assertThat(PythonArguments.masked(List.of("db_password=12345"))).containsExactly("db_password=*********");
+    }
+
+    @Test
     void thePasswordOfAReaderIsMaskedWholeToo() {
         Configuration configuration =
                 new Configuration(Map.of(Keys.DATA_OPTIONS, List.of("password=a&madeup; madeup")));
@@ -47,6 +52,10 @@ final class PythonArgumentsTest {
                 "eos_token_id=151643",
                 "token_dropout=0.1",
                 "token=true",
+                "image_token=<image>",
+                "image_token_id=151655",
+                "token_pooling=mean",
+                "token_budget=100000",
                 "token_column=words",
                 "token_file=/run/secrets/hub",
                 "tokenizer=bert-base-uncased",

@@ -50,6 +50,11 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
         }
     }
 
+    /** Returns the columns that a run's {@code predict} reads; none for another kind of model. */
+    public static List<String> inputsOf(SavedRun run) throws IOException {
+        return isIn(run) ? PythonModel.read(run).layout().inputs() : List.of();
+    }
+
     /** @throws InvalidInputException if the run's files are damaged */
     public static TrainedModule read(SavedRun run) throws IOException {
         PythonModel.requireFamily(run);

@@ -98,6 +98,11 @@ final class CatalogOutput implements Output {
         String provider =
                 table.table().provider().isDefined() ? table.table().provider().get() : to.format();
         columns.checkReplaceable(review.predicted());
+        if (to.existing() == Existing.OVERWRITE) {
+            for (Path home : affected().values()) {
+                to.refuseToDelete(new Occupants(files(home)).hiddenIn(home));
+            }
+        }
         Dataset<Row> rows = Formats.writable(given, provider, columns.partitionColumns());
         temporary.dropAll();
         for (FileStatus left : new Occupants(files(root)).list(container())) {

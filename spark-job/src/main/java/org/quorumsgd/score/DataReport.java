@@ -113,6 +113,9 @@ public final class DataReport {
         predictions.notNumbers().ifPresent(valueWarnings::add);
         predictions.notNumbers().ifPresent(defects::add);
         predictions.missing(tally.rows).ifPresent(defects::add);
+        if (valueWarnings.isEmpty()) {
+            predictions.missing(tally.rows).ifPresent(valueWarnings::add);
+        }
     }
 
     private Shares shares(int index, Column column, Optional<Column> categories, TrainingValues training) {

@@ -74,6 +74,16 @@ record Occupants(FileSystem files) {
         return Optional.empty();
     }
 
+    /** Returns what a user has put beside the files of a table, under a name that hides it from Spark. */
+    Optional<Path> hiddenIn(Path directory) throws IOException {
+        return list(directory).stream()
+                .map(FileStatus::getPath)
+                .filter(entry -> entry.getName().matches("[._][^=]*")
+                        && !BESIDE_ROWS.matcher(entry.getName()).matches())
+                .filter(entry -> !entry.getName().matches("_temporary|\\.(spark|hive)-staging.*"))
+                .findFirst();
+    }
+
     /** Scores may be stored in a run's directory, under a name that the run does not use. */
     private boolean isPartOfRun(Path entry, Path path) throws IOException {
         if (entry.getName().equals("checkpoints")) {

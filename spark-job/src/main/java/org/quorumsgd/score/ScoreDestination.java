@@ -123,7 +123,12 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
 
     /** Checks that replacing a directory deletes nothing but scores. */
     void checkReplaceable(Occupants occupants, Path directory) throws IOException {
-        Optional<Path> foreign = existing == Existing.OVERWRITE ? occupants.notScores(directory) : Optional.empty();
+        if (existing == Existing.OVERWRITE) {
+            refuseToDelete(occupants.notScores(directory));
+        }
+    }
+
+    void refuseToDelete(Optional<Path> foreign) {
         if (foreign.isPresent()) {
             throw invalid("one that holds only earlier scores; --overwrite would delete "
                     + Footprint.shown(foreign.get()) + ", which score has not written");

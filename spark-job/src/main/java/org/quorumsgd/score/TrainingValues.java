@@ -21,6 +21,7 @@ import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.predict.Background;
+import org.quorumsgd.python.TrainedModule;
 import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.run.MissingShares;
 import org.quorumsgd.table.scan.CodeDetection;
@@ -53,7 +54,7 @@ public record TrainingValues(
      */
     public static TrainingValues of(SavedRun run, SavedRun evaluated, List<String> exempt) throws IOException {
         List<String> names = Stream.concat(
-                        Stream.of(PREDICTION),
+                        Stream.concat(Stream.of(PREDICTION), TrainedModule.inputsOf(run).stream()),
                         Stream.ofNullable(run.preparation())
                                 .flatMap(preprocessing -> preprocessing.columns().stream())
                                 .map(Column::name))

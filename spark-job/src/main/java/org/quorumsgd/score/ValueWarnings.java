@@ -76,13 +76,27 @@ record ValueWarnings(Tally tally, TrainingValues training) {
         for (int i = 0; i < columns.size(); i++) {
             Column column = columns.get(i);
             if (!training.exempt().contains(column.name())) {
-                emptied(column, tally.count(i, Column.Status.MISSING)).ifPresent(text -> lost.put(column, text));
+                Optional<String> unknown = withoutKnownValue(column, i);
+                emptied(column, tally.count(i, Column.Status.MISSING))
+                        .or(() -> unknown)
+                        .ifPresent(text -> lost.put(column, text));
             }
         }
         if (2 * lost.size() < columns.size() && columns.stream().anyMatch(this::isImportant)) {
             lost.keySet().removeIf(column -> !isImportant(column));
         }
         return List.copyOf(lost.values());
+    }
+
+    /** An export may also put a placeholder into every row, or empty a column that always had many gaps. */
+    private Optional<String> withoutKnownValue(Column column, int index) {
+        long unknown = tally.count(index, Column.Status.MISSING) + tally.count(index, Column.Status.UNSEEN);
+        return training.heldOut(column)
+                .filter(usual -> usual.important() && unknown == tally.rows && !training.movesOn(column))
+                .filter(usual -> usual.unseen() <= MOSTLY
+                        && Math.pow(Math.min(1, usual.missing() + usual.unseen()), (double) tally.rows) < CHANCE)
+                .filter(usual -> tally.rows >= FEWEST_ROWS)
+                .map(usual -> "column " + column.name() + " has no value that the model knows");
     }
 
     private Optional<String> empty(Column column, long missing) {
@@ -114,6 +128,7 @@ record ValueWarnings(Tally tally, TrainingValues training) {
                 .filter(name -> tally.gaps.getOrDefault(name, -1L) == tally.rows)
                 .toList();
         return lost.stream()
+                .filter(name -> !training.exempt().contains(name))
                 .filter(name -> tally.rows >= FEWEST_ROWS || lost.size() == inputs.size())
                 .map(name -> "column " + name + ", which the model reads, is missing in all rows")
                 .toList();

@@ -231,6 +231,23 @@ final class ScoreWarningsTest {
     }
 
     @Test
+    void aPlaceholderInEveryRowOfAnImportantColumnLeavesTheExistingScores() throws IOException {
+        Path table = write(runs.resolve("shops.csv"), 0, 1400, Map.of("sold", i -> 10 * (i % 7) + i % 3));
+        train(
+                "shops",
+                "agents = 2, epochs = 10, model { preset = table, hidden = [16], loss = squared }, data { path = \""
+                        + table + "\", label-column = sold, features = [shop, price, weight] }");
+        String[] options = {"--to=" + directory.resolve("scores"), "--overwrite"};
+        assertThat(score(runs.resolve("shops"), later(Map.of()), options).exitCode())
+                .isZero();
+
+        InProcess spoilt = score(runs.resolve("shops"), later(Map.of("shop", i -> "REDACTED")), options);
+
+        assertThat(spoilt.exitCode()).as("%s", spoilt).isEqualTo(2);
+        assertThat(spoilt.err()).singleElement().asString().contains("column shop has no value that the model knows");
+    }
+
+    @Test
     void theReportReplacesNoOtherFile() throws IOException {
         Path own = Files.writeString(directory.resolve("report.json"), "mine");
 

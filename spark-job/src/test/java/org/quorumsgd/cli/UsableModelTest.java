@@ -65,7 +65,8 @@ final class UsableModelTest {
     void anUnfinishedRunOpensOnlyOnRequest() throws IOException {
         Path run = copy("stopped");
         Path manifest = run.resolve("manifest.json");
-        Files.writeString(manifest, Files.readString(manifest).replaceFirst(": \"done\"", ": \"interrupted\""));
+        Files.writeString(
+                manifest, Files.readString(manifest).replaceFirst("(\"status\" ?: ?)\"done\"", "$1\"interrupted\""));
         String from = "--set=start.from=\"" + run + "\"";
 
         assertThatThrownBy(() -> TableModel.load(run)).hasMessageContaining("its status is interrupted");
@@ -106,20 +107,21 @@ final class UsableModelTest {
 
     @Test
     void aFinishedRunOrBatchIsRepeatedOnlyOnItsOwnRows() throws IOException {
-        succeeds(command("batch", "sweep", "--resume"));
+        succeeds(command("batch", "sweep", "--resume", "--set=batch.grid.seed=[1]"));
         List<String> lines = Files.readAllLines(PENGUINS);
         String manifest = Files.readString(directory.resolve("done/manifest.json"));
 
         Files.write(rows, lines.subList(0, lines.size() - 1));
         try {
             assertThat(refusal(command("train", "done", "--resume"))).contains("the run done has finished");
-            assertThat(refusal(command("batch", "sweep", "--resume"))).contains("has finished; other data");
+            assertThat(refusal(command("batch", "sweep", "--resume", "--set=batch.grid.seed=[1]")))
+                    .contains("has finished; other data");
         } finally {
             Files.write(rows, lines);
         }
 
         succeeds(command("train", "done", "--resume"));
-        succeeds(command("batch", "sweep", "--resume"));
+        succeeds(command("batch", "sweep", "--resume", "--set=batch.grid.seed=[1]"));
         assertThat(directory.resolve("done/manifest.json")).hasContent(manifest);
     }
 }

@@ -74,6 +74,16 @@ final class ScoreDestinationTest {
     }
 
     @Test
+    void aUsersFileInTheDirectoryOfATableIsNotOverwritten() throws IOException {
+        to("default.noted", REFUSE, "").write(row(1));
+        Path notes = Files.writeString(warehouse.resolve("noted/_notes"), "mine");
+
+        assertThatThrownBy(() -> to("default.noted", OVERWRITE, "").write(row(2)))
+                .hasMessageContaining("_notes, which score has not written");
+        assertThat(notes).hasContent("mine");
+    }
+
+    @Test
     void onlyTheNamedPartitionOfATableIsReplaced() {
         spark.sql("create table default.nights (night date, id bigint) using parquet partitioned by (night)");
         spark.sql("insert into default.nights values (1, date'2026-12-16'), (2, date'2026-12-17')");

@@ -14,7 +14,7 @@ spec:
   failedJobsHistoryLimit: 7
   jobTemplate:
     spec:
-      # A retry does only what failed or is missing. The lock of a pod that was killed is taken over 5 minutes later: the fifth retry comes after that.
+      # A retry does only what failed or is missing. It takes over the lock of a killed pod within 30 seconds.
       backoffLimit: 6
       # The script below ends with 10 if a model was refused or has diverged. A retry would train it anew on the same data.
       podFailurePolicy:

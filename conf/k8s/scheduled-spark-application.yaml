@@ -18,8 +18,8 @@ spec:
     mainClass: org.quorumsgd.cli.Quorum
     mainApplicationFile: local:///opt/quorum/lib/quorum.jar
     arguments: [batch, /opt/quorum/conf/nightly/digits.conf, --name, nightly, --date, today, --out, /data/quorum/runs]
-    # A retry does only what failed or is missing; a lock that a killed driver has left is taken over after 5 minutes.
-    restartPolicy: {type: OnFailure, onFailureRetries: 3, onFailureRetryInterval: 360, onSubmissionFailureRetries: 3, onSubmissionFailureRetryInterval: 60}
+    # A retry does only what failed or is missing. It takes over the lock of a killed driver within 30 seconds.
+    restartPolicy: {type: OnFailure, onFailureRetries: 3, onFailureRetryInterval: 60, onSubmissionFailureRetries: 3, onSubmissionFailureRetryInterval: 60}
     sparkConf:
       spark.scheduler.minRegisteredResourcesRatio: "1.0"
       spark.scheduler.maxRegisteredResourcesWaitingTime: 600s

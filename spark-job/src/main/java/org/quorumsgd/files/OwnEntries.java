@@ -10,14 +10,15 @@ import org.apache.hadoop.fs.Path;
 
 /** Tells what Quorum has written into the directory of a run or a batch from what a user has put there. */
 public final class OwnEntries {
-    private static final Pattern NAME = Pattern.compile(String.join(
-            "|",
-            "(background|batch|checksums|evaluation|functions|gate|held-out|manifest|metrics|missing|mlflow|model"
-                    + "|preparation|python|reading|seen|split|summary|theory)\\.json",
-            "(agents|batch|curves|density|landscape|layers|metrics|order|rounds|simulations|staleness)\\.(csv|parquet)",
-            "model\\.(onnx|pkl|pt|py|safetensors|zip)|quorum\\.(npy|safetensors)|serving\\.onnx|quorumsgd\\.zip",
-            "quorum_(serving|torch_serving|usable)(_\\d+)?\\.py|MLmodel|(conda|python_env)\\.yaml",
-            "(refused|requirements|warnings)\\.txt|report\\.html|delivered|checkpoints|__pycache__|\\..+\\.held"));
+    private static final Pattern NAME = Pattern.compile(
+            String.join(
+                    "|",
+                    "(background|batch|checksums|evaluation|functions|gate|held-out|manifest|metrics|missing|mlflow|model"
+                            + "|preparation|python|reading|seen|split|summary|theory)\\.json",
+                    "(agents|batch|curves|density|landscape|layers|metrics|order|rounds|simulations|staleness)\\.(csv|parquet)",
+                    "model\\.(onnx|pkl|pt|py|safetensors|zip)|quorum\\.(npy|safetensors)|serving\\.onnx|quorumsgd\\.zip",
+                    "quorum_(serving|torch_serving|usable)(_\\d+)?\\.py|MLmodel|(conda|python_env)\\.yaml",
+                    "(refused|requirements|warnings)\\.txt|report\\.html|delivered|checkpoints|__pycache__|\\.events|\\..+\\.held"));
 
     private OwnEntries() {}
 

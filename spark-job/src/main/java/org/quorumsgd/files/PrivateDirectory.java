@@ -38,7 +38,9 @@ public final class PrivateDirectory {
         }
         java.nio.file.Path made = Durable.local(files, directory);
         UserPrincipal user = Files.getOwner(made);
-        for (java.nio.file.Path around = made.getParent(); around.getParent() != null; around = around.getParent()) {
+        for (java.nio.file.Path around = made.getParent();
+                around != null && around.getParent() != null;
+                around = around.getParent()) {
             UserPrincipal owner = Files.getOwner(around, LinkOption.NOFOLLOW_LINKS);
             PosixFileAttributes above = Files.readAttributes(around.getParent(), PosixFileAttributes.class);
             if (above.permissions().contains(PosixFilePermission.OTHERS_WRITE)

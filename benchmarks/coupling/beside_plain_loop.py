@@ -158,14 +158,13 @@ def main() -> None:
     parser.add_argument("--algorithms", nargs="+", default=["qsgd", "diloco"], help="or default")
     parser.add_argument("--rates", nargs="+", choices=RATES, default=RATES)
     parser.add_argument("--results", type=Path, default=Path("coupling.jsonl"))
-    parser.add_argument("--behaviour", type=int, help="measures the default of an earlier release")
     parser.add_argument("--delay", type=float, help="exchange.delay, which the codebook does not allow")
     parser.add_argument("--plot", type=Path, default=Path("coupling.png"))
     options = parser.parse_args()
     torch.set_num_threads(1)
     cloudpickle.register_pickle_by_value(families)
     spark = SparkSession.builder.master("local[2]").config("spark.ui.showConsoleProgress", "false").getOrCreate()
-    settings = {"behaviour": options.behaviour, "exchange_delay": options.delay}
+    settings = {"exchange_delay": options.delay}
     models = families.families(options.data)
     for seed, name, rates, asked in product(options.seeds, options.only or models, options.rates, options.algorithms):
         case = {"family": name, "asked": asked, "seed": seed, **settings}

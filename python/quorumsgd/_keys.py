@@ -33,7 +33,6 @@ class Keywords(TypedDict, total=False):
     stop_after_round: int | None
     placement: str | None
     shuffle: str | None
-    behaviour: int | None
     start_from: str | None
     start_from_unfinished: bool | None
     coupling_gain: float | None
@@ -109,7 +108,6 @@ class Keywords(TypedDict, total=False):
     model_backend: str | None
     model_precision: str | None
     model_gpu_algorithms: str | None
-    model_tensor_layout: str | None
     model_cpu_convolution: str | None
     model_hidden: list[int] | None
     model_channels: list[int] | None
@@ -174,6 +172,8 @@ class Keywords(TypedDict, total=False):
     output_dir: str | None
     output_mlflow: bool | None
     rule: list[str] | dict[str, Any] | None
+    behaviour: int | None
+    model_tensor_layout: str | None
 
 
 # From so many trained parameters on, a model is large.
@@ -195,7 +195,6 @@ KEYS = (
     Key("stop-after-round", "stop_after_round", int, None, False, "Training ends after this round, with the schedules of the whole run. This repeats a run that time-limit-seconds has ended. Unit: rounds. Allowed: null or a whole number >= 1 and < 2^31."),
     Key("placement", "placement", str, "auto", False, "Where agents compute; it does not change the result. packed: all in one JVM (the driver in local mode, otherwise one executor task). spread: one task per agent, which sends its parameters to the driver. sharded: the parameters stay on the executors, in slices. auto packs in local mode and for small runs of a batch that do not read a table, and shards on a cluster if memory or task slots are short, or if that is faster. It shards a large PyTorch model in local mode too. Allowed: one of auto, spread, packed, sharded."),
     Key("shuffle", "shuffle", str, "auto", False, "How the rows of a table are ordered in each epoch: stored keeps a permutation in up to 12 bytes of heap per row; auto does the same for up to 67,108,864 rows of all agents together, and above that computes another permutation that needs no memory; blocks shuffles blocks of 32,768 rows and the rows within each, for rows that do not fit into memory, and is what auto means for a new run of a preset on more than 1 GiB of rows. A resumed run keeps the value that it started with. Allowed: one of auto, stored, blocks."),
-    Key("behaviour", "behaviour", int, 7, False, "Version of the decisions that no other key describes, such as how rows are split. A run keeps the version that it started with, and 1 repeats runs whose manifest names none. Allowed: a whole number from 1 to 7."),
     Key("start.from", "start_from", str, None, False, "Warm start: the directory of a finished run, whose model replaces start = common. In batch --date, last-night finds the run. Parameter tensors, columns, classes and labels are matched by name. Allowed: null or a path."),
     Key("start-from-unfinished", "start_from_unfinished", bool, False, False, "Whether start.from may name a run that was interrupted, stopped or has diverged. Allowed: true or false."),
     Key("coupling.gain", "coupling_gain", float, 1.0, False, "Coupling gain k. An exchange moves an agent towards the quorum variable by the fraction alpha = k x the agents' smallest learning rate, or the initial one in steered rounds. Unit: 1 / learning rate. Allowed: a finite number >= 0."),
@@ -271,7 +270,6 @@ KEYS = (
     Key("model.backend", "model_backend", str, None, True, "Library that computes the gradients: Deeplearning4j, libtorch or plain Java. Java supports only the preset table, whose default it is; the preset resnet needs and defaults to libtorch. The other presets default to libtorch if it can use the GPUs that Spark grants. Allowed: one of dl4j, torch, java."),
     Key("model.precision", "model_precision", str, "float32", False, "Precision of the layers' multiplications; bfloat16 needs a preset and model.backend = torch. Everything else is float32. Allowed: one of float32, bfloat16."),
     Key("model.gpu-algorithms", "model_gpu_algorithms", str, "deterministic", False, "Whether libtorch uses cuDNN's deterministic or its fastest convolutions on a GPU. It applies to all runs of an application. Allowed: one of deterministic, fast."),
-    Key("model.tensor-layout", "model_tensor_layout", str, "channels-last", False, "Memory layout of libtorch's convolutions; basic is slower on grey images and rounds differently. A run keeps the value that it started with. Allowed: one of channels-last, basic."),
     Key("model.cpu-convolution", "model_cpu_convolution", str, "auto", False, "Algorithm of a preset's convolutions while libtorch trains in float32 on a CPU; auto chooses by the processor (docs/images.md). They round differently. A run keeps the value that it started with. Allowed: one of auto, winograd, direct."),
     Key("model.hidden", "model_hidden", list[int], None, True, "Widths of the hidden layers of the presets mlp and table; [] gives a linear model. Unit: units. Allowed: a list, each element a whole number >= 1 and < 2^31."),
     Key("model.channels", "model_channels", list[int], [64, 128, 64], False, "Channels of the three convolutions of boffi-cnn. Unit: channels. Allowed: a list of 3, each element a whole number >= 1 and < 2^31."),
@@ -294,7 +292,7 @@ KEYS = (
     Key("data.time-column", "time_column", str, None, False, "Column of dates, timestamps or numbers. The newest rows are then held out for the test, and the next newest for validation. In a table it stays a feature. Allowed: null or a column name."),
     Key("data.entity-column", "entity_column", str, None, False, "Column that names a customer, patient or other group, whose rows are then all in one part of the split. It is a feature only if data.features names it. Allowed: null or a column name."),
     Key("data.id-column", "id_column", str, None, False, "Column that identifies a row. A random split then hashes it alone, and so survives changes to other columns. It is a feature only if data.features names it. Allowed: null or a column name."),
-    Key("data.split-by", "split_by", str, None, False, "How rows are held out. The default follows the time or entity column, or the run in start.from, and is otherwise random. features hashes the label and the features as behaviour 1 does, and none trains on all rows; these two are for tables only. Allowed: null or one of random, time, entity, features, none."),
+    Key("data.split-by", "split_by", str, None, False, "How rows are held out. The default follows the time or entity column, or the run in start.from, and is otherwise random. features hashes the label and the features, and none trains on all rows; these two are for tables only. Allowed: null or one of random, time, entity, features, none."),
     Key("data.test-fraction", "test_fraction", float, 0.0, False, "Share of the examples held out for testing if the data has no test split; the same examples for all seeds. Unit: fraction. Allowed: a finite number >= 0 and < 1."),
     Key("data.channels", "channels", int, None, True, "Image channels, 1 for grey or 3 for colour. Required for a table of raw pixels; image files are converted. Unit: channels. Allowed: null or a whole number >= 1 and < 2^31."),
     Key("data.height", "height", int, None, True, "Image height. Required for a table of raw pixels; image files are resized. Unit: pixels. Allowed: null or a whole number >= 1 and < 2^31."),
@@ -336,4 +334,6 @@ KEYS = (
     Key("output.dir", "output_dir", str, None, True, "Directory in which the run's directory is created, on any Hadoop file system. By default a temporary one is used and deleted. Allowed: a path."),
     Key("output.mlflow", "output_mlflow", bool, True, False, "Whether the run is logged to MLflow, if the environment names a server or Python has an active run or experiment. Allowed: true or false."),
     Key("rule", "rule", list[str], None, False, "Options of the coupling rule whose class algorithm names; in Python also a dict. See docs/rules.md. Allowed: a list, each element NAME=VALUE."),
+    Key("behaviour", "behaviour", int, None, False, "Has no effect, because every run follows this release's rules. Allowed: a whole number >= 1 and < 2^31."),
+    Key("model.tensor-layout", "model_tensor_layout", str, None, False, "Has no effect, because libtorch gets the faster layout. Allowed: any text."),
 )

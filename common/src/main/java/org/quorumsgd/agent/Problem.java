@@ -31,14 +31,4 @@ public interface Problem extends Serializable {
     default boolean movesAgents() {
         return false;
     }
-
-    /**
-     * Returns whether a failure is one of the model's own code.
-     *
-     * @deprecated Nothing asks, because such a failure is tried again as a {@link LostObjectiveException}.
-     */
-    @Deprecated
-    default boolean wouldRecur(RuntimeException failure) {
-        return false;
-    }
 }

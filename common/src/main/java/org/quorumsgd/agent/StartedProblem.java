@@ -51,10 +51,4 @@ public record StartedProblem(Problem problem, Starts starts) implements Problem 
     public boolean movesAgents() {
         return problem.movesAgents();
     }
-
-    @Override
-    @Deprecated
-    public boolean wouldRecur(RuntimeException failure) {
-        return problem.wouldRecur(failure);
-    }
 }

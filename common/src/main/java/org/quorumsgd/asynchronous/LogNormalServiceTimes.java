@@ -10,10 +10,6 @@ import org.quorumsgd.random.RandomStreams;
  * @param deviation s >= 0, the standard deviation of ln T
  */
 public record LogNormalServiceTimes(RandomStreams streams, Purpose purpose, double deviation) implements ServiceTimes {
-    /** Of agents' works. */
-    public LogNormalServiceTimes(RandomStreams streams, double deviation) {
-        this(streams, Purpose.SERVICE, deviation);
-    }
 
     @Override
     public double of(int agent, long work) {

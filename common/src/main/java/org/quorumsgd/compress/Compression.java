@@ -10,9 +10,9 @@ import org.quorumsgd.vector.Slices;
  * share of each 65,536 coordinates and quantizes these. A message has one part for each of the {@link Slices}.
  *
  * @param share of the coordinates, in (0, 1]; below 1 each takes 2 bytes for its index
- * @param isBothWays whether the quorum variable is compressed on its way back too
+ *
  */
-public record Compression(Quantizer quantizer, double share, boolean isBothWays) implements Serializable {
+public record Compression(Quantizer quantizer, double share) implements Serializable {
     /** Positions travel as they are, without messages. */
     public static final Compression NONE = new Compression(Quantizer.FLOAT32, 1);
 
@@ -25,20 +25,13 @@ public record Compression(Quantizer quantizer, double share, boolean isBothWays)
         }
     }
 
-    /** Compresses only what the agents send. */
-    public Compression(Quantizer quantizer, double share) {
-        this(quantizer, share, false);
-    }
-
     public boolean isNone() {
         return quantizer == Quantizer.FLOAT32 && share == 1;
     }
 
     /** Returns that of the way back. It leaves out no coordinate, because agents would move there again and the sum would overshoot. */
     public Compression back() {
-        return !isBothWays || isNone()
-                ? NONE
-                : new Compression(quantizer == Quantizer.FLOAT32 ? Quantizer.BFLOAT16 : quantizer, 1);
+        return isNone() ? NONE : new Compression(quantizer == Quantizer.FLOAT32 ? Quantizer.BFLOAT16 : quantizer, 1);
     }
 
     /** Returns b + Q(x - b). It rounds twice, after which the result's own message restores nearly every coordinate to the bit. */

@@ -112,19 +112,7 @@ public final class Configuration implements Serializable {
      * @throws InvalidInputException if what was given does not go with what is chosen
      */
     public Configuration forTable(TableSize size) {
-        return chooses ? checked(automatic().complete(stated, size)) : this;
-    }
-
-    /**
-     * Returns the configuration for a model in {@code model.python} that brings an optimiser with this learning rate. They apply unless
-     * the user has given others.
-     *
-     * @throws InvalidInputException if what was given does not go with them
-     */
-    public Configuration forOptimiser(double learningRate) {
-        return chooses && PythonSettings.applies(stated)
-                ? checked(automatic().ofPython(stated, OptionalDouble.of(learningRate)))
-                : this;
+        return chooses ? checked(AutomaticSettings.complete(stated, size)) : this;
     }
 
     /**
@@ -134,7 +122,7 @@ public final class Configuration implements Serializable {
      */
     public Configuration with(LongRounds rounds, OptionalDouble ownRate) {
         return chooses && value(Keys.MODEL_PRESET) != ModelPreset.TABLE
-                ? checked(automatic().coupled(this, stated, rounds, ownRate, 0))
+                ? checked(AutomaticSettings.coupled(this, stated, rounds, ownRate, 0))
                 : this;
     }
 
@@ -144,8 +132,8 @@ public final class Configuration implements Serializable {
             return this;
         }
         Map<Key<?>, Object> given = settings.beside(stated, rounds.examples());
-        Configuration coupled =
-                automatic().coupled(this, given, rounds, ownRate, Objects.requireNonNullElse(settings.fineTuned(), 0L));
+        Configuration coupled = AutomaticSettings.coupled(
+                this, given, rounds, ownRate, Objects.requireNonNullElse(settings.fineTuned(), 0L));
         Map<Key<?>, String> reasons = new LinkedHashMap<>();
         Keys.all().stream()
                 .filter(key -> given.containsKey(key) && !states(key))
@@ -183,29 +171,26 @@ public final class Configuration implements Serializable {
         if (leavesBackendOpen() && earlier.value(Keys.MODEL_BACKEND) == Backend.TORCH) {
             return withBackend(Backend.TORCH);
         }
-        if (!chooses) {
-            return this;
-        }
-        Map<Key<?>, Object> all = new HashMap<>(earlier.values);
+        return chooses ? derived(earlier.below(stated)) : this;
+    }
+
+    /** Returns the configuration that continues a run. It has that run's values, apart from the stated ones that a run does not keep. */
+    public Configuration resuming(Configuration recorded) {
+        Map<Key<?>, Object> own = new HashMap<>(stated);
+        own.keySet().removeIf(Key::isKept);
+        return recorded.below(own).typed(typed).withRuleLoaded();
+    }
+
+    private Configuration below(Map<Key<?>, Object> others) {
+        Map<Key<?>, Object> all = new HashMap<>(values);
         all.remove(Keys.PYTHON_REPRODUCIBLE, true); // which is stricter if it is stated
-        all.putAll(stated);
-        return derived(new Configuration(all));
-    }
-
-    /** Returns the version of the decisions that no other key describes. */
-    public Behaviour behaviour() {
-        return Behaviour.of(value(Keys.BEHAVIOUR));
-    }
-
-    /** Returns the configuration under another version, whose defaults replace those of this one. Call it before {@link #forTable}. */
-    public Configuration withBehaviour(Behaviour behaviour) {
-        return behaviour == behaviour() ? this : with(Keys.BEHAVIOUR, behaviour.number());
+        all.putAll(others);
+        return new Configuration(all);
     }
 
     /** Returns whether both native backends have the preset and none is stated, so that a run may take the one that can use its GPUs. */
     public boolean leavesBackendOpen() {
-        return behaviour().has(BehaviourChange.USABLE_RESOURCES)
-                && !states(Keys.MODEL_BACKEND)
+        return !states(Keys.MODEL_BACKEND)
                 && value(Keys.PROBLEM) == ProblemName.IMAGES
                 && List.of(ModelPreset.MLP, ModelPreset.LENET, ModelPreset.BOFFI_CNN)
                         .contains(value(Keys.MODEL_PRESET));
@@ -255,7 +240,7 @@ public final class Configuration implements Serializable {
     private <T> Configuration with(Key<T> key, T value) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         given.put(key, value);
-        return derived(AutomaticSettings.of(given).complete(given, TableSize.UNKNOWN));
+        return derived(AutomaticSettings.complete(given, TableSize.UNKNOWN));
     }
 
     /** Replaces some values, and chooses nothing anew. */
@@ -315,7 +300,7 @@ public final class Configuration implements Serializable {
         settings.checkOptions(name, problems);
         problems.throwIfAny();
         settings.defaults().forEach(given::putIfAbsent);
-        return checked(AutomaticSettings.of(given).complete(given, TableSize.UNKNOWN));
+        return checked(AutomaticSettings.complete(given, TableSize.UNKNOWN));
     }
 
     /** Returns whether several agents run QSGD, EASGD or SD-QSGD in steered rounds. */
@@ -355,11 +340,6 @@ public final class Configuration implements Serializable {
                 .map(choice -> ChosenSetting.of(choice.getKey(), text(choice.getKey()), choice.getValue()))
                 .sorted(Comparator.comparingInt(choice -> reasons.indexOf(choice.reason())))
                 .toList();
-    }
-
-    /** Returns the rules by which its behaviour chooses what is not stated. */
-    public AutomaticSettings automatic() {
-        return AutomaticSettings.of(behaviour());
     }
 
     /** The value of {@code key}, never null: a key that may be left out has an {@code Optional}. */
@@ -410,16 +390,16 @@ public final class Configuration implements Serializable {
      * their exact value, so neither spelling nor the Java version changes it; a new key of a later version does.
      */
     public String sha256() {
-        return sha256Of(keys.stream());
-    }
-
-    /**
-     * The same of what decides the bits of a round: without free keys, and without those at their default, so that a key
-     * of a later version changes nothing until it is used.
-     */
-    public String roundSha256() {
-        return sha256Of(
-                keys.stream().filter(key -> decidesResult(key) && !value(key).equals(key.defaultValue())));
+        String lines = keys.stream()
+                .sorted(Comparator.comparing(Key::name))
+                .map(key -> key.name() + "=" + exact(json(key)) + "\n")
+                .collect(Collectors.joining());
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            return HexFormat.of().formatHex(digest.digest(lines.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every Java platform has SHA-256", e);
+        }
     }
 
     /** Returns whether the validation losses decide which model is delivered or when the run ends. */
@@ -443,18 +423,6 @@ public final class Configuration implements Serializable {
         return !key.isFree()
                 || (isPaced && (key.equals(Keys.EPOCHS) || key.equals(Keys.ROUNDS)))
                 || (key.equals(Keys.EVALUATION_EVERY_EPOCHS) && selectsByValidation());
-    }
-
-    private String sha256Of(Stream<Key<?>> some) {
-        String lines = some.sorted(Comparator.comparing(Key::name))
-                .map(key -> key.name() + "=" + exact(json(key)) + "\n")
-                .collect(Collectors.joining());
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            return HexFormat.of().formatHex(digest.digest(lines.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java platform has SHA-256", e);
-        }
     }
 
     /** Equal for configurations whose runs are the same: the values of keys that have an effect beside the others. */

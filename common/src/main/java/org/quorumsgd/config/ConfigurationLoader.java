@@ -109,14 +109,13 @@ public final class ConfigurationLoader {
     }
 
     /**
-     * Loads the nested values of a manifest, below {@code settings}, below the user's {@code overrides}.
+     * Loads the nested values of a manifest, below the user's {@code overrides}.
      *
      * @throws InvalidInputException with every problem found
      */
-    public static Configuration fromRecord(
-            Map<String, ?> recorded, String origin, List<Setting> settings, List<String> overrides) {
+    public static Configuration fromRecord(Map<String, ?> recorded, String origin, List<String> overrides) {
         return Nesting.limited(origin, () -> {
-            Config values = Setting.layer(settings).withFallback(ConfigValueFactory.fromMap(recorded, origin));
+            Config values = ConfigValueFactory.fromMap(recorded, origin).toConfig();
             return new ConfigurationLoader(origin).loadOne(Optional.of(values), overrides);
         });
     }
@@ -208,6 +207,11 @@ public final class ConfigurationLoader {
         Map<String, ConfigValue> leaves = new LinkedHashMap<>();
         addLeaves(List.of(), resolve(overDefaults(merged)), leaves);
 
+        for (Key<?> key : RetiredKeys.all()) {
+            if (leaves.remove(key.name()) != null) {
+                doubts.add(RetiredKeys.warning(key));
+            }
+        }
         reportUnknown(leaves);
         Map<Key<?>, Object> given = new HashMap<>();
         Stream<Key<?>> options = leaves.keySet().stream().flatMap(name -> Keys.option(name).stream());
@@ -223,7 +227,7 @@ public final class ConfigurationLoader {
             String name = BatchSection.shown(Objects.requireNonNull(leaves.get(Keys.ALGORITHM.name())));
             given.put(Keys.RULE_CLASS, new RuleClass(name, false));
         }
-        Configuration configuration = AutomaticSettings.of(given).complete(given, TableSize.UNKNOWN);
+        Configuration configuration = AutomaticSettings.complete(given, TableSize.UNKNOWN);
         if (file.isPresent()) {
             problems.checkTogether(configuration);
         }

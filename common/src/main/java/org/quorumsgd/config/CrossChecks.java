@@ -192,12 +192,7 @@ final class CrossChecks {
     private static void theTablePresetAndJavaGoTogether(Inspection look) {
         boolean table = look.is(Keys.MODEL_PRESET, ModelPreset.TABLE);
         for (Key<List<String>> key : List.of(Keys.DATA_COLUMN_KINDS, Keys.DATA_MONOTONE_CONSTRAINTS)) {
-            look.refuse(
-                    !look.value(key).isEmpty()
-                            && !(table
-                                    && Behaviour.of(look.value(Keys.BEHAVIOUR)).has(BehaviourChange.DERIVED_COLUMNS)),
-                    key,
-                    "none without model.preset = table, or with a behaviour below 3");
+            look.refuse(!look.value(key).isEmpty() && !table, key, "none without model.preset = table");
         }
         look.refuse(
                 table && !look.is(Keys.DATA_FORMAT, DataFormat.TABLE),
@@ -292,10 +287,7 @@ final class CrossChecks {
     private static void onlyTheTablePresetHasEffortAndVariants(Inspection look) {
         boolean other = !look.is(Keys.MODEL_PRESET, ModelPreset.TABLE);
         look.refuse(
-                (other || !Behaviour.of(look.value(Keys.BEHAVIOUR)).has(BehaviourChange.TABLE_EFFORT))
-                        && !look.is(Keys.EFFORT, Effort.DEFAULT),
-                Keys.EFFORT,
-                "default, unless model.preset = table and behaviour is at least 3");
+                other && !look.is(Keys.EFFORT, Effort.DEFAULT), Keys.EFFORT, "default, unless model.preset = table");
         look.refuse(other && look.value(Keys.MODEL_VARIED), Keys.MODEL_VARIED, "false, unless model.preset = table");
     }
 

@@ -24,17 +24,17 @@ record DefaultAlgorithm(int tableGroup, @Nullable LongRounds deep, boolean finds
     private static final long MOST_FINE_TUNED_BY_QSGD = 200_000_000;
 
     /** QSGD needs short rounds or the freedom to shorten them, has no delay, and cannot lengthen the steps of an optimiser that finds its own rate. */
-    Algorithm choose(Map<Key<?>, Object> stated, AutomaticSettings rules) {
+    Algorithm choose(Map<Key<?>, Object> stated) {
         if (tableGroup > 0) {
             return tableGroup > 2 ? Algorithm.DILOCO : Algorithm.LOCAL_SGD;
         }
-        if (suitsMany(stated, rules)) {
+        if (suitsMany(stated)) {
             return Algorithm.SPECTRAL;
         }
-        if (stated.containsKey(Keys.COUPLING_GAIN) || suitsFineTuning(stated, rules)) {
+        if (stated.containsKey(Keys.COUPLING_GAIN) || suitsFineTuning(stated)) {
             return Algorithm.QSGD;
         }
-        if (LongRounds.statesOuterStep(stated) && LongRounds.applies(stated, rules)) {
+        if (LongRounds.statesOuterStep(stated) && LongRounds.applies(stated)) {
             return Algorithm.DILOCO;
         }
         if (deep == null) {
@@ -48,14 +48,11 @@ record DefaultAlgorithm(int tableGroup, @Nullable LongRounds deep, boolean finds
                 ? value(stated, Keys.COUPLING_PERIOD) < LongRounds.SHORTEST
                 : PythonSettings.applies(stated);
         boolean savesExchanges = deep.isLarge() || deep.suitsDelay() || value(stated, Keys.EXCHANGE_DELAY) > 0;
-        return rules.has(BehaviourChange.COMPLETED_COUPLINGS) && mayBeShort && !savesExchanges && !findsRate
-                ? Algorithm.QSGD
-                : Algorithm.DILOCO;
+        return mayBeShort && !savesExchanges && !findsRate ? Algorithm.QSGD : Algorithm.DILOCO;
     }
 
-    private boolean suitsMany(Map<Key<?>, Object> stated, AutomaticSettings rules) {
-        return rules.has(BehaviourChange.MANY_AGENTS)
-                && value(stated, Keys.AGENTS) >= MANY
+    private boolean suitsMany(Map<Key<?>, Object> stated) {
+        return value(stated, Keys.AGENTS) >= MANY
                 && deep != null
                 && deep.shedsMomentum()
                 && !findsRate
@@ -66,14 +63,11 @@ record DefaultAlgorithm(int tableGroup, @Nullable LongRounds deep, boolean finds
                 && value(stated, Keys.EXCHANGE_DELAY) == 0;
     }
 
-    boolean suitsFineTuning(Map<Key<?>, Object> stated, AutomaticSettings rules) {
-        Predicate<Key<?>> concernsCoupling = rules.has(BehaviourChange.UNRELATED_KEYS)
-                ? key -> key.name().matches("algorithm|(coupling|outer)\\..*")
-                        || (key.section().equals("exchange")
-                                && !key.defaultValue().equals(stated.get(key)))
-                : key -> LongRounds.yieldsTo(key) || key.name().matches("(exchange|deadline)\\..*");
+    boolean suitsFineTuning(Map<Key<?>, Object> stated) {
+        Predicate<Key<?>> concernsCoupling = key -> key.name().matches("algorithm|(coupling|outer)\\..*")
+                || (key.section().equals("exchange") && !key.defaultValue().equals(stated.get(key)));
         return fineTuned > 0
-                && !suitsMany(stated, rules)
+                && !suitsMany(stated)
                 && fineTuned <= MOST_FINE_TUNED_BY_QSGD
                 && value(stated, Keys.AGENTS) > 1
                 && stated.keySet().stream().noneMatch(concernsCoupling);

@@ -64,8 +64,8 @@ final class Effects {
     static boolean affectsScoring(Configuration run, Key<?> key, boolean hasNewRows) {
         String name = key.name();
         boolean isTable = run.value(Keys.DATA_FORMAT) == DataFormat.TABLE;
-        return name.matches("behaviour|evaluation\\.(batch-size|order)|python\\.device"
-                        + "|model\\.(backend|precision|gpu-algorithms|tensor-layout|batch-norm-evaluation|file)"
+        return name.matches("evaluation\\.(batch-size|order)|python\\.device"
+                        + "|model\\.(backend|precision|gpu-algorithms|batch-norm-evaluation|file)"
                         + "|data\\.(format|table|reader|options|detection|decoding|[a-z]+-columns?"
                         + "|pixel-order|channels|height|width|classes)")
                 || (!hasNewRows && name.matches("data\\.(test-)?path"))
@@ -77,7 +77,7 @@ final class Effects {
             return Stream.of(to(Keys.PROBLEM, ProblemName.SIMULATION)).filter(any -> SimulationSettings.isOwn(key));
         }
         if (SimulationSettings.isShared(key) && !isPlateau(configuration, key)) {
-            return Stream.of(when(Keys.BEHAVIOUR, given -> given.behaviour().has(BehaviourChange.SIMULATED_KEYS)));
+            return Stream.empty();
         }
         boolean isOtherOptimiser = key.section().equals("optimiser")
                 && !List.of(OptimiserName.SGD, OptimiserName.NESTEROV)
@@ -199,7 +199,6 @@ final class Effects {
                 to(Keys.MODEL_BACKEND, Backend.TORCH),
                 Keys.MODEL_PRECISION,
                 Keys.MODEL_GPU_ALGORITHMS,
-                Keys.MODEL_TENSOR_LAYOUT,
                 Keys.MODEL_CPU_CONVOLUTION);
         add(to(Keys.MODEL_PRESET, ModelPreset.TABLE), Keys.DATA_BACKGROUND_ROWS);
         add(where(Keys.MODEL_PRESET, preset -> preset != ModelPreset.FILE), Keys.MODEL_DROPOUT);
@@ -237,9 +236,7 @@ final class Effects {
                             part,
                             given -> given.value(part).isEmpty()
                                     || given.value(Keys.DATA_TEST_FRACTION) == 0
-                                    || isSplitBy(given, SplitBy.FEATURES)
-                                    || (given.value(Keys.DATA_FORMAT) == DataFormat.TABLE
-                                            && !given.behaviour().has(BehaviourChange.RANDOM_SPLIT))),
+                                    || isSplitBy(given, SplitBy.FEATURES)),
                     Keys.DATA_TEST_FRACTION);
         }
     }

@@ -70,9 +70,10 @@ public final class EstimatorKeys {
 
     private EstimatorKeys() {}
 
-    /** Returns the keys in the order of their declaration. */
+    /** Returns the keys in the order of their declaration, and then the retired ones, which saved stages name. */
     public static List<Key<?>> all() {
-        return Stream.concat(Keys.all().stream(), Stream.of(RULE))
+        return Stream.of(Keys.all(), List.of(RULE), RetiredKeys.all())
+                .<Key<?>>flatMap(List::stream)
                 .filter(key -> OF_DATA.contains(key)
                         || OF_IMAGES.contains(key)
                         || EXCLUDED.stream().noneMatch(key.name()::startsWith))
@@ -86,7 +87,7 @@ public final class EstimatorKeys {
 
     /** Returns a key's default as a number, boolean, text or list; nothing if it is automatic or the key may be left out. */
     public static <T> Optional<Object> defaultOf(Key<T> key) {
-        return isAutomatic(key) || key.equals(RULE)
+        return isAutomatic(key) || key.equals(RULE) || RetiredKeys.all().contains(key)
                 ? Optional.empty()
                 : Optional.ofNullable(key.json(DEFAULTS.value(key)));
     }

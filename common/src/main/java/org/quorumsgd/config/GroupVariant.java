@@ -21,7 +21,7 @@ public record GroupVariant(double rate, double dropout, double l2, boolean hasBi
             new GroupVariant(1.5, 2, 3, true),
             new GroupVariant(1.5, 1, 3, false));
 
-    /** From behaviour 4 on, a classifier has these factors of the penalty. The large ones switch many weak columns off. */
+    /** A classifier has these factors of the penalty. The large ones switch many weak columns off. */
     private static final List<Double> PENALTIES = List.of(1.0, 30.0, 1.0, 10.0, 0.3, 3.0, 30.0, 10.0);
 
     /** Returns the variant of each group, or none if the groups are alike. */
@@ -34,8 +34,7 @@ public record GroupVariant(double rate, double dropout, double l2, boolean hasBi
 
     private static GroupVariant of(int index, Configuration configuration) {
         GroupVariant first = ALL.get(index);
-        return configuration.behaviour().has(BehaviourChange.VARIED_REGULARISATION)
-                        && configuration.value(Keys.MODEL_LOSS).isOfClasses()
+        return configuration.value(Keys.MODEL_LOSS).isOfClasses()
                 ? new GroupVariant(first.rate, first.dropout, PENALTIES.get(index), first.hasBins)
                 : first;
     }

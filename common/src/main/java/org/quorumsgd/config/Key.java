@@ -19,6 +19,7 @@ public final class Key<T> {
 
     private String text = "";
     private boolean free;
+    private boolean kept;
     private @Nullable Belonging need;
 
     Key(String name, ValueType<T> type, T defaultValue) {
@@ -41,6 +42,16 @@ public final class Key<T> {
     Key<T> free() {
         free = true;
         return this;
+    }
+
+    /** Says that a run keeps the value that it began with, and ignores another one when it is resumed. */
+    Key<T> kept() {
+        kept = true;
+        return free();
+    }
+
+    boolean isKept() {
+        return kept;
     }
 
     /** Says with which values of another key this one has an effect; one that is set and has none is warned of. */

@@ -101,12 +101,7 @@ public final class Keys {
     public static final Key<Shuffle> SHUFFLE = choice("shuffle", Shuffle.AUTO)
             .text(
                     "How the rows of a table are ordered in each epoch: stored keeps a permutation in up to 12 bytes of heap per row; auto does the same for up to 67,108,864 rows of all agents together, and above that computes another permutation that needs no memory; blocks shuffles blocks of 32,768 rows and the rows within each, for rows that do not fit into memory, and is what auto means for a new run of a preset on more than 1 GiB of rows. A resumed run keeps the value that it started with.")
-            .free();
-    public static final Key<Integer> BEHAVIOUR = key(
-                    "behaviour", integerFromTo(1, Behaviour.LATEST.number()), Behaviour.LATEST.number())
-            .text(
-                    "Version of the decisions that no other key describes, such as how rows are split. A run keeps the version that it started with, and 1 repeats runs whose manifest names none.")
-            .free();
+            .kept();
 
     public static final Key<Optional<String>> START_FROM = optionalKey("start.from", path())
             .text(
@@ -409,15 +404,11 @@ public final class Keys {
                     "model.gpu-algorithms", GpuAlgorithms.DETERMINISTIC)
             .text(
                     "Whether libtorch uses cuDNN's deterministic or its fastest convolutions on a GPU. It applies to all runs of an application.");
-    public static final Key<TensorLayout> MODEL_TENSOR_LAYOUT = choice(
-                    "model.tensor-layout", TensorLayout.CHANNELS_LAST)
-            .text(
-                    "Memory layout of libtorch's convolutions; basic is slower on grey images and rounds differently. A run keeps the value that it started with.")
-            .free();
+
     public static final Key<CpuConvolution> MODEL_CPU_CONVOLUTION = choice("model.cpu-convolution", CpuConvolution.AUTO)
             .text(
                     "Algorithm of a preset's convolutions while libtorch trains in float32 on a CPU; auto chooses by the processor (docs/images.md). They round differently. A run keeps the value that it started with.")
-            .free();
+            .kept();
     public static final Key<List<Integer>> MODEL_HIDDEN = key("model.hidden", listOf(integerAtLeast(1)), List.of(128))
             .unit("units")
             .text("Widths of the hidden layers of the presets mlp and table; [] gives a linear model.");
@@ -518,7 +509,7 @@ public final class Keys {
     public static final Key<Detection> DATA_DETECTION = choice("data.detection", Detection.FULL)
             .text(
                     "How much is detected when a table is read; basic reads and splits it as runs without a reading.json did; table only.")
-            .free()
+            .kept()
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<List<String>> DATA_FEATURES = key(
                     "data.features",
@@ -588,7 +579,7 @@ public final class Keys {
                     "Column that identifies a row. A random split then hashes it alone, and so survives changes to other columns. It is a feature only if data.features names it.");
     public static final Key<Optional<SplitBy>> DATA_SPLIT_BY = optionalKey("data.split-by", oneOf(SplitBy.class))
             .text(
-                    "How rows are held out. The default follows the time or entity column, or the run in start.from, and is otherwise random. features hashes the label and the features as behaviour 1 does, and none trains on all rows; these two are for tables only.");
+                    "How rows are held out. The default follows the time or entity column, or the run in start.from, and is otherwise random. features hashes the label and the features, and none trains on all rows; these two are for tables only.");
     public static final Key<Double> DATA_TEST_FRACTION = key("data.test-fraction", numberFromTo(0, 1), 0.2)
             .unit("fraction")
             .text(
@@ -597,7 +588,7 @@ public final class Keys {
     public static final Key<Decoding> DATA_DECODING = choice("data.decoding", Decoding.VIEWER)
             .text(
                     "How image files are read: as a viewer shows them, or basic, which ignores orientation, transparency, bits beyond 8 and label files. A run keeps the value that it started with.")
-            .free()
+            .kept()
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET);
     public static final Key<String> DATA_IMAGE_COLUMN = key("data.image-column", column(), "image")
             .text("Column of the images; parquet only.")
@@ -697,7 +688,7 @@ public final class Keys {
     public static final Key<EvaluationOrder> EVALUATION_ORDER = choice("evaluation.order", EvaluationOrder.SHUFFLED)
             .text(
                     "Order of the validation and test images with model.batch-norm-evaluation = batch; stored gives too high an error unless the files are in random order. A run keeps the value that it started with.")
-            .free()
+            .kept()
             .onlyWith(MODEL_BATCH_NORM_EVALUATION, BatchNormEvaluation.BATCH)
             .where(DATA_FORMAT, format -> format != DataFormat.TABLE);
     public static final Key<Boolean> EVALUATION_EACH_AGENT = key("evaluation.each-agent", flag(), false)

@@ -60,22 +60,11 @@ public record LongRounds(
 
     /** The keys of the coupling to which the others can be fitted. */
     private static final String COMPLETED =
-            "algorithm|coupling\\.(gain|period|period-rule|beta-limit)|outer\\..*|quorum\\.(reported|average)";
+            "algorithm|coupling\\.(gain|period|period-rule|beta-limit)|outer\\..*|quorum\\.(reported|average.*)";
 
-    /** Makes the coupling of a model whose optimiser is adaptive or not its own. */
+    /** Makes the coupling of a preset, which has no optimiser of its own. */
     public LongRounds(long examples, boolean hasBatchNorm) {
-        this(examples, hasBatchNorm, true, false);
-    }
-
-    /** Makes the coupling of a model whose vectors may be on the heap. */
-    public LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser, boolean suitsDelay) {
-        this(examples, hasBatchNorm, hasAdaptiveOptimiser, suitsDelay, false);
-    }
-
-    /** Makes the coupling of a model whose optimiser keeps its momentum. */
-    public LongRounds(
-            long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser, boolean suitsDelay, boolean isLarge) {
-        this(examples, hasBatchNorm, hasAdaptiveOptimiser, suitsDelay, isLarge, false);
+        this(examples, hasBatchNorm, true, false, false, false);
     }
 
     /** Returns whether a key says how agents are coupled, or counts in rounds that must then keep their length. */
@@ -85,7 +74,7 @@ public record LongRounds(
                         .contains(key);
     }
 
-    String reason(Key<?> key, Map<Key<?>, Object> given, AutomaticSettings rules) {
+    String reason(Key<?> key, Map<Key<?>, Object> given) {
         if (isLarge && key.equals(Keys.PROBE_EVERY_EPOCHS)) {
             return "Probes would bring whole vectors of so large a model onto the heap.";
         }
@@ -95,7 +84,7 @@ public record LongRounds(
         if (key.equals(Keys.EXCHANGE_DELAY)) {
             return "The agents of so large a model keep computing while it is exchanged.";
         }
-        String why = rules.has(BehaviourChange.COMPLETED_COUPLINGS) ? ownReason(key, given) : "";
+        String why = ownReason(key, given);
         return !why.isEmpty()
                 ? why
                 : String.format(
@@ -125,28 +114,22 @@ public record LongRounds(
     }
 
     /** Returns whether the preset resnet would have its coupling chosen with these stated keys. */
-    public static boolean applies(Configuration stated, AutomaticSettings rules) {
+    public static boolean applies(Configuration stated) {
         Map<Key<?>, Object> values = new HashMap<>();
         Keys.all().stream()
                 .filter(LongRounds::yieldsTo)
                 .filter(stated::states)
                 .forEach(key -> values.put(key, stated.value(key)));
-        if (rules.has(BehaviourChange.COMPLETED_COUPLINGS)) {
-            values.put(Keys.DEADLINE_ACTION, stated.value(Keys.DEADLINE_ACTION));
-        }
-        return applies(values, rules);
+        values.put(Keys.DEADLINE_ACTION, stated.value(Keys.DEADLINE_ACTION));
+        return applies(values);
     }
 
-    static boolean applies(Map<Key<?>, Object> stated, AutomaticSettings rules) {
-        return rules.has(BehaviourChange.LONG_ROUNDS)
-                && value(stated, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION
-                && (rules.has(BehaviourChange.COMPLETED_COUPLINGS)
-                        ? isOpen(stated, rules)
-                        : stated.keySet().stream().noneMatch(LongRounds::yieldsTo));
+    static boolean applies(Map<Key<?>, Object> stated) {
+        return value(stated, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION && isOpen(stated);
     }
 
     /** A run that states its gain, or its outer step and its period, is the published algorithm. A gain is meant for one period and one schedule. */
-    private static boolean isOpen(Map<Key<?>, Object> stated, AutomaticSettings rules) {
+    private static boolean isOpen(Map<Key<?>, Object> stated) {
         RuleTraits algorithm = RuleTraits.of(stated);
         boolean isFullyStated = algorithm.hasGain()
                 ? stated.containsKey(Keys.COUPLING_GAIN) && !stated.containsKey(Keys.COUPLING_PERIOD_RULE)
@@ -157,16 +140,14 @@ public record LongRounds(
                         || value(stated, Keys.COUPLING_PERIOD_RULE).isSteered())
                 && stated.keySet().stream()
                         .filter(LongRounds::yieldsTo)
-                        .allMatch(key -> key.name().matches(COMPLETED)
-                                || (rules.has(BehaviourChange.UNRELATED_KEYS)
-                                        && key.name().startsWith("quorum.average")));
+                        .allMatch(key -> key.name().matches(COMPLETED));
     }
 
     /** Returns the stated values with the algorithm that they imply, so that its keys do not count as unused. */
-    static Map<Key<?>, Object> beforeData(Map<Key<?>, Object> stated, AutomaticSettings rules) {
+    static Map<Key<?>, Object> beforeData(Map<Key<?>, Object> stated) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
-        if (applies(stated, rules) && statesOuterStep(stated) && !stated.containsKey(Keys.COUPLING_GAIN)) {
-            given.putIfAbsent(Keys.ALGORITHM, DefaultAlgorithm.WITHOUT_DATA.choose(stated, rules));
+        if (applies(stated) && statesOuterStep(stated) && !stated.containsKey(Keys.COUPLING_GAIN)) {
+            given.putIfAbsent(Keys.ALGORITHM, DefaultAlgorithm.WITHOUT_DATA.choose(stated));
         }
         return given;
     }
@@ -183,17 +164,15 @@ public record LongRounds(
     }
 
     /** Returns the stated values and the chosen ones. */
-    Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules, DefaultAlgorithm facts) {
-        Map<Key<?>, Object> given = coupling(stated, rules, facts);
+    Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, DefaultAlgorithm facts) {
+        Map<Key<?>, Object> given = coupling(stated, facts);
         if (isLarge
-                && rules.has(BehaviourChange.LEAN_LARGE_MODELS)
                 && value(given, Keys.CLOCK) == ClockName.NONE
                 && value(given, Keys.ALGORITHM).runsWithoutClock()) {
             given.putIfAbsent(Keys.PROBE_EVERY_EPOCHS, 0.0);
         }
         if (suitsDelay
                 && isAdaptive(stated)
-                && rules.has(BehaviourChange.DELAYED_EXCHANGES)
                 && allowsDelay(given)
                 && !RuleTraits.of(given).takesMomentum()) {
             given.putIfAbsent(Keys.EXCHANGE_DELAY, DELAY);
@@ -209,19 +188,18 @@ public record LongRounds(
                 && value(given, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION;
     }
 
-    private Map<Key<?>, Object> coupling(Map<Key<?>, Object> stated, AutomaticSettings rules, DefaultAlgorithm facts) {
+    private Map<Key<?>, Object> coupling(Map<Key<?>, Object> stated, DefaultAlgorithm facts) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         int agents = value(stated, Keys.AGENTS);
         double ofEpoch = (double) examples / agents / value(stated, Keys.BATCH_SIZE);
         double steps = ofEpoch * value(stated, Keys.EPOCHS);
         boolean isPython = PythonSettings.applies(stated);
-        boolean isSteered = isPython && rules.has(BehaviourChange.STEERED_PYTHON);
-        if (!applies(stated, rules) || (isPython && !isSteered && steps < FEWEST_STEPS)) {
+        if (!applies(stated)) {
             return given;
         }
-        given.putIfAbsent(Keys.ALGORITHM, facts.choose(stated, rules));
+        given.putIfAbsent(Keys.ALGORITHM, facts.choose(stated));
         RuleTraits algorithm = RuleTraits.of(given);
-        isSteered |= algorithm.hasGain();
+        boolean isSteered = isPython || algorithm.hasGain();
         double period = Math.max(SHORTEST, Math.min(Math.min(LONGEST, Math.sqrt(2 * steps / agents)), ofEpoch));
         double longest = isSteered && agents > 1
                 ? steps / (isAdaptive(stated) ? FEWEST_STEERED_ROUNDS : FEWEST_ROUNDS_OF_SGD)
@@ -236,8 +214,7 @@ public record LongRounds(
                 && !algorithm.hasGain()
                 && !algorithm.hasOuterStep()
                 && !algorithm.readsAgents()
-                && steps > FEWEST_STEPS
-                && rules.has(BehaviourChange.LONGER_ROUNDS_ALONE)) {
+                && steps > FEWEST_STEPS) {
             longest = steps / FEWEST_ROUNDS_ALONE;
             double betweenEvaluations = ofEpoch * Math.min(1, value(stated, Keys.EVALUATION_EVERY_EPOCHS));
             period = Math.max(period, betweenEvaluations / Math.ceil(betweenEvaluations / LONGEST));

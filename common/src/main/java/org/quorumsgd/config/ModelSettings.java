@@ -19,10 +19,6 @@ public record ModelSettings(
         @Nullable Long fineTuned) implements Serializable {
 
     static final String REASON = "As in the model's own trainer.";
-
-    public ModelSettings(Map<String, Object> values, Map<String, Double> steps) {
-        this(values, steps, null);
-    }
     /**
      * Returns the value of a key, or the fallback if the model has none.
      *

@@ -42,8 +42,7 @@ final class OtherSpellings {
     static Optional<String> ofKey(String name, List<String> known) {
         String plain = plain(name);
         return known.stream()
-                .filter(each -> plain(each)
-                        .equals(plain.replace("optimizer", "optimiser").replace("behavior", "behaviour")))
+                .filter(each -> plain(each).equals(plain.replace("optimizer", "optimiser")))
                 .findFirst()
                 .or(() -> NAMES.entrySet().stream()
                         .filter(entry -> plain.matches(entry.getValue()))

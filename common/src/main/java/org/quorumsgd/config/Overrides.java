@@ -38,7 +38,7 @@ final class Overrides {
             String path = override.substring(0, equals).strip();
             String text = override.substring(equals + 1).strip();
             Optional<Key<?>> key = known.equals(Keys.all())
-                    ? Keys.find(path)
+                    ? Keys.find(path).or(() -> RetiredKeys.find(path))
                     : known.stream().filter(each -> each.name().equals(path)).findFirst();
             if (key.isEmpty()) {
                 problems.unknown(path, OPTION, known.stream().map(Key::name).toList());

@@ -46,7 +46,7 @@ final class PythonSettings {
      *
      * @param ownRate the learning rate of the model's own optimiser, if it has one
      */
-    static Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules, OptionalDouble ownRate) {
+    static Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, OptionalDouble ownRate) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         given.putIfAbsent(Keys.MODEL_PRESET, ModelPreset.PYTHON);
         given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.TABLE);
@@ -61,7 +61,7 @@ final class PythonSettings {
             given.put(Keys.OPTIMISER_NAME, OptimiserName.PYTHON);
             given.putIfAbsent(Keys.LEARNING_RATE_INITIAL, ownRate.getAsDouble());
         }
-        given.putIfAbsent(Keys.ALGORITHM, DefaultAlgorithm.WITHOUT_DATA.choose(stated, rules));
+        given.putIfAbsent(Keys.ALGORITHM, DefaultAlgorithm.WITHOUT_DATA.choose(stated));
         Algorithm algorithm = value(given, Keys.ALGORITHM);
         int agents = value(given, Keys.AGENTS);
         int batchSize = value(given, Keys.BATCH_SIZE);
@@ -70,7 +70,7 @@ final class PythonSettings {
         if (algorithm.runsWithoutClock() && value(given, Keys.CLOCK) == ClockName.NONE) {
             given.putIfAbsent(Keys.PROBE_BATCH_SIZE, (int)
                     Math.min(Keys.PROBE_BATCH_SIZE.defaultValue(), (long) agents * batchSize));
-            given.putIfAbsent(Keys.COUPLING_PERIOD, isPublished(given, rules) ? 1 : PERIOD);
+            given.putIfAbsent(Keys.COUPLING_PERIOD, isPublished(given) ? 1 : PERIOD);
             given.putIfAbsent(Keys.OPTIMISER_NAME, OptimiserName.ADAMW);
             if (value(given, Keys.OPTIMISER_NAME).isAdam()) {
                 given.putIfAbsent(Keys.LEARNING_RATE_INITIAL, ADAM_RATE);
@@ -82,18 +82,15 @@ final class PythonSettings {
         return given;
     }
 
-    private static boolean isPublished(Map<Key<?>, Object> given, AutomaticSettings rules) {
-        return rules.has(BehaviourChange.PUBLISHED_PERIOD)
-                && given.containsKey(Keys.COUPLING_GAIN)
+    private static boolean isPublished(Map<Key<?>, Object> given) {
+        return given.containsKey(Keys.COUPLING_GAIN)
                 && RuleTraits.of(given).hasGain()
                 && !value(given, Keys.COUPLING_PERIOD_RULE).isSteered();
     }
 
     /** Quorum's own optimiser stays where the user tunes it, where the algorithm needs it, and in a stated DiLoCo, which has its paper's. */
     static boolean allowsDefaultOptimiser(Configuration given) {
-        if (!given.behaviour().has(BehaviourChange.TORCH_ADAMW)) {
-            return false;
-        }
+
         if (given.states(Keys.OPTIMISER_NAME)) {
             return given.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON;
         }

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /** Writes {@code conf/reference.conf}, {@code docs/configuration.md} and the parameters of the Python estimators from {@link Keys}. */
 public final class ReferencePrinter {
@@ -69,10 +68,8 @@ public final class ReferencePrinter {
 
     /** A resumed run ignores another value of the keys that it keeps. */
     private static boolean mayChange(Key<?> key) {
-        boolean isKept = key.equals(Keys.SHUFFLE)
-                || key.equals(Keys.BEHAVIOUR)
-                || Stream.of(LaterKey.values()).anyMatch(later -> later.key().equals(key.name()));
-        return key.isFree() && !isKept && !key.equals(Keys.EVALUATION_EVERY_EPOCHS); // whose own text says when
+
+        return key.isFree() && !key.isKept() && !key.equals(Keys.EVALUATION_EVERY_EPOCHS); // whose own text says when
     }
 
     /** One Markdown table per section. */

@@ -17,9 +17,9 @@ final class SimulationSettings {
         return key.section().equals(SECTION);
     }
 
-    /** Returns whether every behaviour's simulations read the key. */
+    /** Returns whether the key describes a simulation or its run. */
     static boolean isBasic(Key<?> key) {
-        return isOwn(key) || key.name().matches("name|seed|problem|agents|algorithm|clock|behaviour|output\\..*");
+        return isOwn(key) || key.name().matches("name|seed|problem|agents|algorithm|clock|output\\..*");
     }
 
     /** Returns whether the key is one of the filters, periods and schedules that a simulation shares with a training. */
@@ -33,9 +33,7 @@ final class SimulationSettings {
 
     /** Call it while the map has only what is stated. */
     static void addDependentDefaults(Map<Key<?>, Object> given) {
-        if (!AutomaticSettings.of(given).has(BehaviourChange.SIMULATED_KEYS)) {
-            return;
-        }
+
         if (given.keySet().stream().anyMatch(SimulationSettings::isOwn)
                 && given.keySet().stream().noneMatch(key -> OF_TRAINING.contains(key.section()))) {
             given.putIfAbsent(Keys.PROBLEM, ProblemName.SIMULATION);
@@ -63,8 +61,8 @@ final class SimulationSettings {
     }
 
     static Configuration trainingAt(Configuration simulation, double gain) {
-        boolean shares = simulation.behaviour().has(BehaviourChange.SIMULATED_KEYS);
-        Predicate<Key<?>> isRead = key -> isBasic(key) || (shares && isShared(key));
+
+        Predicate<Key<?>> isRead = key -> isBasic(key) || isShared(key);
         double momentum = simulation.value(Keys.SIMULATION_MOMENTUM);
         Map<Key<?>, Object> values = new HashMap<>(Map.of(
                 Keys.PROBLEM,

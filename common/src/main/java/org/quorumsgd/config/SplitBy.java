@@ -15,7 +15,7 @@ public enum SplitBy implements Choice {
     /** A hash of the entity, so that all its rows are on one side. */
     ENTITY,
 
-    /** A hash of the label, the weight and the selected features, as in behaviour version 1. */
+    /** A hash of the label, the weight and the selected features. */
     FEATURES,
 
     /** Nothing is held out. The rows that a split column or a test file names are trained on too. */

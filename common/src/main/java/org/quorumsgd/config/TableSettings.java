@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the training settings of the table preset from the size of the data and the number of agents. A key that the user gives stays,
- * and the later choices follow it. docs/tables.md summarises the rules. These are the rules of new runs; see {@link FormerSettings} for the others.
+ * and the later choices follow it. docs/tables.md summarises the rules.
  */
-class TableSettings {
+final class TableSettings {
     /** The largest ensemble. Further members gain next to nothing, and each costs time in scoring. */
     private static final int MOST_GROUPS = 8;
 
@@ -60,8 +60,8 @@ class TableSettings {
     private final Map<Key<?>, Object> values;
     private final Map<Key<?>, String> reasons = new HashMap<>();
     private final TableSize size;
-    final int agents;
-    final double rows;
+    private final int agents;
+    private final double rows;
 
     private final Effort effort;
     private final Set<Key<?>> stated;
@@ -112,7 +112,7 @@ class TableSettings {
     }
 
     /** A network soon learns all there is in a noisy label, and goes on finding detail in one that its columns largely decide. */
-    boolean isPredictable() {
+    private boolean isPredictable() {
         return size.explainedShare() >= PREDICTABLE;
     }
 
@@ -121,7 +121,7 @@ class TableSettings {
     }
 
     /** A warm start keeps its width, although the table may have crossed a limit. */
-    boolean isWide() {
+    private boolean isWide() {
         return size.earlierLayers().isEmpty()
                 ? isRich() && effort != Effort.FAST
                 : size.earlierLayers().equals(WIDE);
@@ -141,19 +141,13 @@ class TableSettings {
         if (own) {
             return;
         }
-        choose(
-                Keys.ALGORITHM,
-                new DefaultAlgorithm(groupSize(), null, false, 0).choose(values, AutomaticSettings.of(values)));
+        choose(Keys.ALGORITHM, new DefaultAlgorithm(groupSize(), null, false, 0).choose(values));
         if (groupSize() > 2) {
-            choosePeriodRule();
+            if (OWN_ROUNDS.stream().noneMatch(values::containsKey)) {
+                choose(Keys.COUPLING_PERIOD_RULE, PeriodRule.SPREAD);
+            }
             choose(Keys.OUTER_LEARNING_RATE, 1.0);
             choose(Keys.OUTER_MOMENTUM, rounded(Math.min(0.9, 1 - 1 / Math.sqrt(2.0 * groupSize()))));
-        }
-    }
-
-    void choosePeriodRule() {
-        if (OWN_ROUNDS.stream().noneMatch(values::containsKey)) {
-            choose(Keys.COUPLING_PERIOD_RULE, PeriodRule.SPREAD);
         }
     }
 
@@ -184,17 +178,17 @@ class TableSettings {
     }
 
     /** A row says little about one of two classes, so more of them in a step cost no accuracy. */
-    int smallestJointBatch() {
+    private int smallestJointBatch() {
         return size.hasTwoClasses() && rows >= 16_000 ? 256 : 0;
     }
 
     /** A length that is given in rounds keeps its meaning. */
-    double period(double steps) {
+    private double period(double steps) {
         return value(Keys.ROUNDS).isEmpty() ? Math.ceil(steps / plannedRounds(steps)) : shortPeriod(steps);
     }
 
     /** More than two agents share the work of a quarter more passes than two, which gives each member of a full ensemble all of its own. */
-    double plannedEpochs() {
+    private double plannedEpochs() {
         double passes = Math.rint(Math.min(passes(rows), Math.max(2, MOST_EXAMPLES / rows)));
         if (isPredictable()) {
             passes = Math.rint(Math.max(passes, Math.min(Math.min(40, 2 * passes), 3 * MOST_EXAMPLES / rows)));
@@ -209,7 +203,7 @@ class TableSettings {
         return isWarm() ? Math.max(WARM_SHARE * cold, value(Keys.GROUPS)) : cold;
     }
 
-    int networks() {
+    private int networks() {
         return Math.max(value(Keys.GROUPS), affordableGroups(rows));
     }
 
@@ -224,7 +218,7 @@ class TableSettings {
                 : MOST_ROUNDS;
     }
 
-    double shortPeriod(double steps) {
+    private double shortPeriod(double steps) {
         return Math.round(steps / (groupSize() == 1 ? 120 : groupSize() <= 4 ? 300 : 600));
     }
 
@@ -290,13 +284,13 @@ class TableSettings {
     }
 
     /** The random start must not be a part of it, because a table with text is often best after a few rounds. */
-    void chooseStartOfAverage(double rounds) {
+    private void chooseStartOfAverage(double rounds) {
         if (!isWarm()) {
             choose(Keys.QUORUM_AVERAGE_FROM_EPOCH, rounded(1.5 * epochs() / rounds));
         }
     }
 
-    void chooseAdaptation() {
+    private void chooseAdaptation() {
         chooseVariation();
         chooseStopping();
     }
@@ -334,7 +328,7 @@ class TableSettings {
     }
 
     /** Smaller gains matter on a large table, and in figures with a large constant part. */
-    double leastImprovement() {
+    private double leastImprovement() {
         return effort == Effort.BEST
                         || value(Keys.SELECTION_METRIC) != SelectionMetric.LOSS
                         || !(isClassification() || value(Keys.MODEL_LOSS) == TrainingLoss.SQUARED)
@@ -348,7 +342,7 @@ class TableSettings {
     }
 
     /** A warm start begins gently and keeps the weight decay of a cold one. Otherwise it would lose a part of the model every night. */
-    boolean isWarm() {
+    private boolean isWarm() {
         return value(Keys.START_FROM).isPresent();
     }
 

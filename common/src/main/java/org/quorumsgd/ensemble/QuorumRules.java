@@ -93,11 +93,6 @@ public record QuorumRules(
                 Delay.NONE);
     }
 
-    /** Returns the rules of a steered run, whose agents must be one group. */
-    public QuorumRules steeredBy(Steering steering, Merging how) {
-        return decidedBy(steering, how);
-    }
-
     /** Does the same for any rule of the rounds. */
     public QuorumRules decidedBy(RoundRule other, Merging how) {
         return with(other, how, delay, isPiecewise);
@@ -171,11 +166,6 @@ public record QuorumRules(
     /** Returns the rule of the rounds if it is of this kind, and otherwise null. */
     public @Nullable Pacing pacing() {
         return roundRule instanceof Pacing pacing ? pacing : null;
-    }
-
-    /** Returns the rule of the rounds if it is of this kind, and otherwise null. */
-    public @Nullable Steering steering() {
-        return roundRule instanceof Steering steering ? steering : null;
     }
 
     public Coupled coupled() {

@@ -14,8 +14,6 @@ import org.quorumsgd.agent.ModelQuestion;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Split;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ThresholdMetric;
 import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.metric.ClassSums;
@@ -64,17 +62,12 @@ public final class Calibration {
 
     /**
      * Shifts the output for each level by the {@link Distribution#conformalQuantile} of its residuals on the validation rows. That is conformalized
-     * quantile regression, one side at a time (Romano, Patterson and Cand&egrave;s 2019). Before the third behaviour version it takes the plain quantile.
+     * quantile regression, one side at a time (Romano, Patterson and Cand&egrave;s 2019).
      */
-    public static Quantiles ofQuantiles(Regression task, Agents agents, Model model, Behaviour behaviour) {
+    public static Quantiles ofQuantiles(Regression task, Agents agents, Model model) {
         List<Distribution> residuals = residuals(agents, new Residuals(Split.VALIDATION, model, task, false));
         return new Quantiles(
-                shifted(
-                        task,
-                        residuals,
-                        behaviour.has(BehaviourChange.CONFORMAL_QUANTILES)
-                                ? Distribution::conformalQuantile
-                                : Distribution::quantile),
+                shifted(task, residuals, Distribution::conformalQuantile),
                 Math.round(residuals.get(0).effectiveSize()));
     }
 

@@ -146,7 +146,8 @@ final class ClassReport implements ReportSums {
                 List.of(),
                 importance,
                 null,
-                task.positiveClass());
+                task.positiveClass(),
+                null);
     }
 
     /** Returns the curve from (0, 0) to (1, 1). It is empty unless both outcomes occur. */

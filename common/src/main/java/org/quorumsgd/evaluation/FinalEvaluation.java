@@ -44,11 +44,6 @@ public record FinalEvaluation(
     private static final int PROFILED_ROWS = 10_000;
     private static final int PROFILED_VALUES = 500_000;
 
-    /** Makes the evaluation of examples that have no time. */
-    public FinalEvaluation(Task task, RandomStreams streams, int agents, int members) {
-        this(task, streams, agents, members, Optional.empty(), List.of());
-    }
-
     /**
      * Asks the agents and adds their sums in agent order.
      *

@@ -166,6 +166,9 @@ final class NumberReport implements ReportSums {
                                 step * (bin + 1 - RESIDUAL_BINS / 2.0),
                                 residuals[bin]))
                         .toList(),
-                importance);
+                importance,
+                null,
+                null,
+                null);
     }
 }

@@ -46,22 +46,7 @@ public final class BinFitter {
     }
 
     /**
-     * Adds bins above those of an earlier model, for a number that has outgrown them, as a date does. With weights of 0 they change no prediction.
-     *
-     * @param fitted the same number, fitted to the sample
-     */
-    public static BinnedNumber extended(BinnedNumber earlier, BinnedNumber fitted, float[] sample) {
-        float[] known = earlier.edges();
-        float end = known.length == 0 ? Float.NEGATIVE_INFINITY : known[known.length - 1];
-        float[] sorted = finiteSorted(earlier.part(), sample);
-        if (sorted.length == 0 || quantile(sorted, 99, 100) <= end) {
-            return earlier;
-        }
-        return joined(earlier, known, fitted, earlier.gaps());
-    }
-
-    /**
-     * Does the same from the fourth behaviour version on, and adds a feature for new gaps. It adds no narrow bin, in which a few of the newest rows
+     * Adds bins above those of an earlier model, for a number that has outgrown them, and a feature for new gaps. It adds no narrow bin, in which a few of the newest rows
      * would decide about all later ones: a number waits until it has outgrown a whole bin, and a time widens its last one.
      */
     public static BinnedNumber grown(BinnedNumber earlier, BinnedNumber fitted) {
@@ -79,7 +64,7 @@ public final class BinFitter {
         if (!earlier.bounded() || (earlier.part() != CalendarPart.NONE && end <= known[known.length - 1])) {
             return joined(earlier, known, earlier, gaps);
         }
-        // The bins of an earlier behaviour version may reach beyond the end.
+        // The earlier bins may reach beyond the end.
         int kept = 1;
         while (kept < known.length - 1 && known[kept] < end) {
             kept++;

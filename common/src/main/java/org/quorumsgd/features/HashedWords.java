@@ -95,7 +95,7 @@ public final class HashedWords {
         return first <= point && point <= last;
     }
 
-    /** Returns the index of each word before behaviour 3: a run of letters and digits that ends after an ideograph. */
+    /** Returns the index of each word in a model that does not split any script: a run of letters and digits that ends after an ideograph. */
     public static int[] indices(String text, int dimension) {
         IntStream.Builder indices = IntStream.builder();
         int hash = FNV_BASIS;

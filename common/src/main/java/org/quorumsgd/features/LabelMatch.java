@@ -4,12 +4,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.task.Label;
 
 /** Matches the outputs of a warm start with those of the earlier model: classes and labels by name, and quantiles by the nearest level. */
-public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour behaviour) {
+public record LabelMatch(Preprocessing earlier, Preprocessing later) {
     /** The first estimators recorded every label under this name. */
     private static final String UNNAMED = "label";
 
@@ -21,13 +19,7 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
         return earlier.task().loss().link() == later.task().loss().link()
                 && earlier.offset()
                         .map(Transform.Offset::logarithm)
-                        .equals(later.offset().map(Transform.Offset::logarithm))
-                && (byName() || areSingle() || earlier.labelNames().equals(later.labelNames()));
-    }
-
-    /** Before behaviour 3, the outputs of a regression were matched by their places. */
-    private boolean byName() {
-        return behaviour.has(BehaviourChange.LABELS_BY_NAME);
+                        .equals(later.offset().map(Transform.Offset::logarithm));
     }
 
     private boolean areSingle() {
@@ -35,7 +27,7 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
     }
 
     private Optional<Label> source(String label) {
-        boolean any = areSingle() && (!byName() || earlier.label().equals(UNNAMED));
+        boolean any = areSingle() && earlier.label().equals(UNNAMED);
         return earlier.task().labels().stream()
                 .filter(known -> sharesUnit() && (any || known.name().equals(label)))
                 .findFirst();
@@ -50,9 +42,7 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
 
     /** Returns the labels whose unit or level, or that of whose offset, has changed so much that the earlier scaling would hinder training. */
     public List<String> rescaledLabels() {
-        if (!behaviour.has(BehaviourChange.ADAPTING_WARM_START)) {
-            return List.of();
-        }
+
         boolean hasOtherOffset = later.offset()
                 .flatMap(is ->
                         earlier.offset().filter(was -> Math.abs(is.center() - was.center()) > FURTHEST * was.scale()))
@@ -79,19 +69,17 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
         return earlier.offset().map(scaled::withOffset).orElse(scaled);
     }
 
-    /** Returns a name for each output of the earlier network, or none if outputs are matched by their places. */
+    /** Returns a name for each output of the earlier network. */
     public List<String> earlierOutputs() {
-        return byName() ? earlier.task().outputKeys(LabelMatch::name) : earlier.classes();
+        return earlier.task().outputKeys(LabelMatch::name);
     }
 
     /** Returns for each later output the name of the earlier one that it continues, or another name if there is none. */
     public List<String> laterOutputs() {
-        return byName()
-                ? later.task()
-                        .outputKeys((label, level) -> source(label)
-                                .map(known -> name(known.name(), nearest(level)))
-                                .orElse(""))
-                : later.classes();
+        return later.task()
+                .outputKeys((label, level) -> source(label)
+                        .map(known -> name(known.name(), nearest(level)))
+                        .orElse(""));
     }
 
     private double nearest(double level) {

@@ -13,17 +13,14 @@ import java.util.Locale;
 import java.util.Map;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.TrainingLoss;
+import org.quorumsgd.migration.StoredFile;
 import org.quorumsgd.task.TaskJson;
 
 /**
  * The file {@code preparation.json}. A column's object holds the column's fields, the name of its transform and the transform's fields.
- * Version 1 has no kinds, ranges and names of transforms: it one-hot encodes the columns with categories and standardizes the others.
- * Versions 1 and 2 describe the task only by its loss, one label, its classes and its scaling in floats.
- * Up to version 3, there are no derived columns, every offset is added to the network's outputs, and the second of two classes is the positive one.
- * Version 5 adds lists, maps and cells. A model without them is written as version 4, which earlier releases can read.
+ *
  */
 final class PreprocessingJson {
-    private static final int FORMAT = 5;
 
     private static final Map<String, Class<? extends Transform>> TRANSFORMS = Map.of(
             "standardize",
@@ -49,12 +46,7 @@ final class PreprocessingJson {
 
     static String write(Preprocessing preprocessing) {
         ObjectNode root = MAPPER.createObjectNode()
-                .put(
-                        "format",
-                        preprocessing.hasKeys()
-                                        || preprocessing.derived().stream().anyMatch(Cell.class::isInstance)
-                                ? FORMAT
-                                : 4)
+                .put("format", StoredFile.PREPARATION.newest())
                 .put("loss", preprocessing.loss().label());
         TaskJson.write(preprocessing.task(), root);
         ArrayNode columns = root.putArray("columns");
@@ -78,8 +70,7 @@ final class PreprocessingJson {
                 node.put("transform", name);
             }
         });
-        node.putArray("mean"); // every column of version 1 has these two
-        node.putArray("deviation");
+
         node.setAll(MAPPER.<ObjectNode>valueToTree(column.transform()));
     }
 
@@ -139,14 +130,10 @@ final class PreprocessingJson {
     static Preprocessing read(String json, String source) {
         try {
             JsonNode root = MAPPER.readTree(json);
-            int format = root.required("format").asInt();
-            if (format < 1 || format > FORMAT) {
-                throw InvalidInputException.of(
-                        "Invalid format of " + source + ": " + format + " (expected at most " + FORMAT + ")");
-            }
+            StoredFile.PREPARATION.migrate(source, root);
             List<Column> columns = new ArrayList<>();
             for (JsonNode column : root.required("columns")) {
-                columns.add(column(format == 1 ? migrated(column) : column));
+                columns.add(column(column));
             }
             TrainingLoss loss = TrainingLoss.valueOf(
                     root.required("loss").asText().replace('-', '_').toUpperCase(Locale.ROOT));
@@ -162,17 +149,6 @@ final class PreprocessingJson {
             throw InvalidInputException.of(
                     "Invalid preprocessing " + source + ": " + why + " (expected the JSON that a run writes)");
         }
-    }
-
-    private static JsonNode migrated(JsonNode column) {
-        int categories = column.path("categories").size();
-        Column.Kind kind = categories > 0
-                ? Column.Kind.CATEGORY
-                : column.required("numbers").asInt() == 1 ? Column.Kind.NUMBER : Column.Kind.NUMBERS;
-        return ((ObjectNode) column)
-                .put("kind", kind.name())
-                .put("transform", categories > 0 ? "one-hot" : "standardize")
-                .put("size", categories);
     }
 
     private static Column column(JsonNode node) throws JsonProcessingException {

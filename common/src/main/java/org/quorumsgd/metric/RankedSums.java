@@ -36,11 +36,6 @@ public final class RankedSums implements Serializable {
         return bits < 0 ? bits ^ Integer.MAX_VALUE : bits;
     }
 
-    /** Is the inverse of {@link #keyOf}. */
-    public static float numberOf(int key) {
-        return Float.intBitsToFloat(key < 0 ? key ^ Integer.MAX_VALUE : key);
-    }
-
     /** Adds one value to each sum of a key. */
     public void add(int key, double... values) {
         append(key, values, 0);

@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordReader;
+import org.quorumsgd.migration.StoredFile;
 
 /**
  * The rows against which contributions are measured.
  *
  * @param elementNames the names that elements such as {@code features[3]} had before they were assembled
- * @param centre null if the rows stand only for themselves, as in the first format
+ * @param centre null if the rows stand only for themselves
  */
 public record Background(
         List<float[]> records,
@@ -28,7 +29,6 @@ public record Background(
         @Nullable Centre centre) implements Serializable {
     public static final String FILE = "background.json";
 
-    private static final int FORMAT = 2;
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
@@ -65,7 +65,7 @@ public record Background(
 
     /** Writes the records. For other programs it adds the same rows in the table's own values, and the names of the contributions. */
     public byte[] toJson(Preprocessing preprocessing) throws IOException {
-        ObjectNode root = MAPPER.createObjectNode().put("format", centre == null ? 1 : FORMAT);
+        ObjectNode root = MAPPER.createObjectNode().put("format", StoredFile.BACKGROUND.newest());
         root.putPOJO("columns", new SourceColumns(preprocessing, elementNames).names());
         root.putPOJO("outputs", preprocessing.task().explainedNames());
         root.putPOJO("elementNames", new TreeMap<>(elementNames));
@@ -82,10 +82,11 @@ public record Background(
 
     /** @throws InvalidInputException if it is not the file that a run with this preprocessing writes */
     public static Background fromJson(String file, byte[] json, Preprocessing preprocessing) {
-        String problem = "another format or other columns";
+        String problem = "other columns";
         try {
             JsonNode root = MAPPER.readTree(json);
-            if (root.path("format").asInt() == (root.hasNonNull("centre") ? FORMAT : 1)) {
+            StoredFile.BACKGROUND.migrate(file, root);
+            if (root.isObject()) {
                 Background read = MAPPER.treeToValue(root, Background.class);
                 if (!read.records.isEmpty()
                         && (read.centre == null

@@ -2,11 +2,12 @@ package org.quorumsgd.run;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.migration.StoredFile;
 
 /**
  * {@code checkpoints/round-.../state.json}: what a checkpoint holds. The vectors stand beside it as .npy files, the rows of the
@@ -18,15 +19,15 @@ import org.quorumsgd.config.InvalidInputException;
  * @param plateaus what the plateau rule remembers, in agent order
  * @param judgedAtStep local step at which the agents' success was last judged
  * @param success its measures, in agent order; empty before the first judgement
- * @param experimentSha256 of what decides the bits of a round, configuration and data
+ * @param runStart when its run began, which tells it from other runs; null if that was not recorded
  * @param vectors .npy file to the {@link QuorumHash} of its vector
  * @param rows csv file to the SHA-256 of its bytes
  * @param asynchronous of agents that go in their own time to a server, or null
  * @param decentralized of agents without a server, or null
- * @param version of this format; version 1 did not write it and had no selection
+ * @param version of this format
  * @param selection the state of model selection, or null if there is none yet
- * @param pace null with a fixed period, as always before version 3
- * @param rule null unless a coupling rule keeps numbers, as always before version 5
+ * @param pace null with a fixed period
+ * @param rule null unless a coupling rule keeps numbers
  */
 public record CheckpointState(
         int rounds,
@@ -36,7 +37,7 @@ public record CheckpointState(
         List<AgentPlateau> plateaus,
         long judgedAtStep,
         List<Double> success,
-        String experimentSha256,
+        @JsonProperty @Nullable Instant runStart,
         Map<String, String> vectors,
         Map<String, String> rows,
 
@@ -46,7 +47,7 @@ public record CheckpointState(
         @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
         DecentralizedNumbers decentralized,
 
-        @JsonProperty @Nullable Integer version,
+        int version,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
         SelectionNumbers selection,
@@ -56,8 +57,7 @@ public record CheckpointState(
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
         RuleNumbers rule) {
-    /** The newest format. A state is written in the oldest one that holds it, from 3 on. */
-    public static final int VERSION = 5;
+    public static final int VERSION = StoredFile.CHECKPOINT.newest();
 
     /**
      * What a coupling rule remembers.
@@ -77,128 +77,17 @@ public record CheckpointState(
             double spreadSum,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
-            SteeringNumbers steering) {
-        /** Makes those of a run that is not steered. */
-        public PaceNumbers(int lastSteps, double lastSpread, double spreadSum) {
-            this(lastSteps, lastSpread, spreadSum, null);
-        }
-    }
+            SteeringNumbers steering) {}
 
-    /** What the rule {@code steered} remembers, from version 4 on. */
+    /** What the rule {@code steered} remembers. */
     public record SteeringNumbers(
             double length, double bestLoss, double bestVariance, double momentumShare, double gradientNorm) {}
-
-    /** Returns the oldest format that holds a state with this pace. */
-    public static int versionFor(@Nullable PaceNumbers pace) {
-        return pace != null && pace.steering != null ? 4 : 3;
-    }
 
     public CheckpointState {
         plateaus = List.copyOf(plateaus);
         success = List.copyOf(success);
         vectors = new TreeMap<>(vectors);
         rows = new TreeMap<>(rows);
-    }
-
-    /** Makes a state with the components of version 4. */
-    public CheckpointState(
-            int rounds,
-            long steps,
-            int agents,
-            long averaged,
-            List<AgentPlateau> plateaus,
-            long judgedAtStep,
-            List<Double> success,
-            String experimentSha256,
-            Map<String, String> vectors,
-            Map<String, String> rows,
-            @Nullable AsynchronousNumbers asynchronous,
-            @Nullable DecentralizedNumbers decentralized,
-            @Nullable Integer version,
-            @Nullable SelectionNumbers selection,
-            @Nullable PaceNumbers pace) {
-        this(
-                rounds,
-                steps,
-                agents,
-                averaged,
-                plateaus,
-                judgedAtStep,
-                success,
-                experimentSha256,
-                vectors,
-                rows,
-                asynchronous,
-                decentralized,
-                version,
-                selection,
-                pace,
-                null);
-    }
-
-    /** Makes a state with the components of version 2. */
-    public CheckpointState(
-            int rounds,
-            long steps,
-            int agents,
-            long averaged,
-            List<AgentPlateau> plateaus,
-            long judgedAtStep,
-            List<Double> success,
-            String experimentSha256,
-            Map<String, String> vectors,
-            Map<String, String> rows,
-            @Nullable AsynchronousNumbers asynchronous,
-            @Nullable DecentralizedNumbers decentralized,
-            @Nullable Integer version,
-            @Nullable SelectionNumbers selection) {
-        this(
-                rounds,
-                steps,
-                agents,
-                averaged,
-                plateaus,
-                judgedAtStep,
-                success,
-                experimentSha256,
-                vectors,
-                rows,
-                asynchronous,
-                decentralized,
-                version,
-                selection,
-                null);
-    }
-
-    /** Makes a state without model selection. */
-    public CheckpointState(
-            int rounds,
-            long steps,
-            int agents,
-            long averaged,
-            List<AgentPlateau> plateaus,
-            long judgedAtStep,
-            List<Double> success,
-            String experimentSha256,
-            Map<String, String> vectors,
-            Map<String, String> rows,
-            @Nullable AsynchronousNumbers asynchronous,
-            @Nullable DecentralizedNumbers decentralized) {
-        this(
-                rounds,
-                steps,
-                agents,
-                averaged,
-                plateaus,
-                judgedAtStep,
-                success,
-                experimentSha256,
-                vectors,
-                rows,
-                asynchronous,
-                decentralized,
-                versionFor(null),
-                null);
     }
 
     /** Returns the same state with that of model selection. */
@@ -211,12 +100,12 @@ public record CheckpointState(
                 plateaus,
                 judgedAtStep,
                 success,
-                experimentSha256,
+                runStart,
                 vectors,
                 rows,
                 asynchronous,
                 decentralized,
-                rule == null ? versionFor(pace) : VERSION,
+                version,
                 numbers,
                 pace,
                 rule);
@@ -227,11 +116,6 @@ public record CheckpointState(
     }
 
     public static CheckpointState fromJson(String file, byte[] json) {
-        CheckpointState state = Json.read(file, json, CheckpointState.class);
-        if (state.version != null && state.version > VERSION) {
-            throw InvalidInputException.of("Invalid version of " + file + ": " + state.version + " (expected at most "
-                    + VERSION + "; this file needs a newer Quorum)");
-        }
-        return state;
+        return Json.read(file, json, CheckpointState.class, StoredFile.CHECKPOINT);
     }
 }

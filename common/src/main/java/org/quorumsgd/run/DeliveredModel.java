@@ -47,29 +47,6 @@ public record DeliveredModel(
     /** The name of the run, in a run's directory, that finds the length and the calibration of the final training after a split by time. */
     public static final String TUNING = "tuning";
 
-    /** Describes a model of all groups, in a run that reached no limit. */
-    public DeliveredModel(
-            long round,
-            double epoch,
-            boolean best,
-            int members,
-            boolean stoppedEarly,
-            @Nullable String finalModel,
-            @Nullable String metric) {
-        this(round, epoch, best, members, stoppedEarly, finalModel, metric, null, null);
-    }
-
-    /** Describes the only model of a run. */
-    public DeliveredModel(long round, double epoch, boolean best, int members, boolean stoppedEarly) {
-        this(round, epoch, best, members, stoppedEarly, null);
-    }
-
-    /** Describes a model of a run that selects by the loss. */
-    public DeliveredModel(
-            long round, double epoch, boolean best, int members, boolean stoppedEarly, @Nullable String finalModel) {
-        this(round, epoch, best, members, stoppedEarly, finalModel, null);
-    }
-
     /** Returns the same for a run that ends with a final training on all rows. */
     public DeliveredModel withFinalModel() {
         return new DeliveredModel(round, epoch, best, members, stoppedEarly, FINAL, metric, groups, stopAfterRound);

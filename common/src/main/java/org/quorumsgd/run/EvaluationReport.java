@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.migration.StoredFile;
 
 /**
  * {@code evaluation.json}: how well the delivered model predicts held-out examples. Predicted numbers are in the label's own unit.
@@ -50,7 +51,7 @@ public record EvaluationReport(
     public static final String FILE = "evaluation.json";
 
     /** The format that this version writes. */
-    public static final int VERSION = 2;
+    public static final int VERSION = StoredFile.EVALUATION.newest();
 
     /** A gain over the baseline that is smaller than this share of it counts as none. */
     private static final double MARGIN = 1e-3;
@@ -107,79 +108,6 @@ public record EvaluationReport(
 
     /** The examples of a split from one time to another, both included, and their metric with its standard error. */
     public record Period(String split, double from, double to, long examples, double value, double standardError) {}
-
-    /** Makes the report of examples that have no time. */
-    public EvaluationReport(
-            int version,
-            String split,
-            long examples,
-            List<Metric> metrics,
-            List<String> classes,
-            List<Cell> confusion,
-            List<RocPoint> roc,
-            List<CalibrationBin> calibration,
-            List<ResidualBin> residuals,
-            @Nullable Importance importance) {
-        this(version, split, examples, metrics, classes, confusion, roc, calibration, residuals, importance, null);
-    }
-
-    /** Makes a report that names no positive class. */
-    public EvaluationReport(
-            int version,
-            String split,
-            long examples,
-            List<Metric> metrics,
-            List<String> classes,
-            List<Cell> confusion,
-            List<RocPoint> roc,
-            List<CalibrationBin> calibration,
-            List<ResidualBin> residuals,
-            @Nullable Importance importance,
-            @Nullable OverTime overTime) {
-        this(
-                version,
-                split,
-                examples,
-                metrics,
-                classes,
-                confusion,
-                roc,
-                calibration,
-                residuals,
-                importance,
-                overTime,
-                null);
-    }
-
-    /** Makes a report without the effects of columns. */
-    public EvaluationReport(
-            int version,
-            String split,
-            long examples,
-            List<Metric> metrics,
-            List<String> classes,
-            List<Cell> confusion,
-            List<RocPoint> roc,
-            List<CalibrationBin> calibration,
-            List<ResidualBin> residuals,
-            @Nullable Importance importance,
-            @Nullable OverTime overTime,
-            @Nullable String positiveClass) {
-        this(
-                version,
-                split,
-                examples,
-                metrics,
-                classes,
-                confusion,
-                roc,
-                calibration,
-                residuals,
-                importance,
-                overTime,
-                positiveClass,
-                null);
-    }
 
     public EvaluationReport {
         if (metrics.isEmpty()) {
@@ -266,11 +194,6 @@ public record EvaluationReport(
 
     /** @throws InvalidInputException if the file is damaged or of a later version */
     public static EvaluationReport fromJson(String file, byte[] json) {
-        EvaluationReport report = Json.read(file, json, EvaluationReport.class);
-        if (report.version > VERSION) {
-            throw InvalidInputException.of("Invalid version of " + file + ": " + report.version + " (expected at most "
-                    + VERSION + "; this file needs a newer Quorum)");
-        }
-        return report;
+        return Json.read(file, json, EvaluationReport.class, StoredFile.EVALUATION);
     }
 }

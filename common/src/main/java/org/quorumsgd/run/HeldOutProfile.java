@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.migration.StoredFile;
 
 /**
  * What a sample of a table's held-out rows was like, for the comparison with rows that are scored later: {@code held-out.json}. A <em>period</em> is a
@@ -22,7 +22,7 @@ public record HeldOutProfile(int format, Map<String, Values> columns, List<Level
 
     public static final int MOST_CLASSES = 20;
 
-    private static final int FORMAT = 1;
+    private static final int FORMAT = StoredFile.HELD_OUT.newest();
 
     /** Stands for a run that has no such file. */
     public static final HeldOutProfile UNKNOWN = of(Map.of(), List.of());
@@ -45,10 +45,7 @@ public record HeldOutProfile(int format, Map<String, Values> columns, List<Level
     public record Level(String name, double mean, double weightedMean, double deviation, double drift) {}
 
     public HeldOutProfile {
-        if (format != FORMAT) {
-            throw InvalidInputException.of("Invalid format of " + FILE + ": " + format + " (expected " + FORMAT
-                    + "; a later format needs a later version of Quorum)");
-        }
+
         columns = Collections.unmodifiableMap(new TreeMap<>(columns));
         predictions = List.copyOf(predictions);
     }
@@ -63,6 +60,6 @@ public record HeldOutProfile(int format, Map<String, Values> columns, List<Level
 
     /** Reads what {@link #toJson} wrote. */
     public static HeldOutProfile fromJson(String file, byte[] json) {
-        return Json.read(file, json, HeldOutProfile.class);
+        return Json.read(file, json, HeldOutProfile.class, StoredFile.HELD_OUT);
     }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.migration.StoredFile;
 
 /**
  * One mapper for the run's JSON files, which have the names of records' components in snake case. A component with
@@ -71,6 +73,17 @@ final class Json {
     /** The values of a record by the names that its file has for them. */
     static Map<String, @Nullable Object> properties(Object record) {
         return MAPPER.convertValue(record, new TypeReference<>() {});
+    }
+
+    /** Reads a file of any version. */
+    static <T> T read(String file, byte[] json, Class<T> type, StoredFile kind) {
+        JsonNode tree;
+        try {
+            tree = MAPPER.readTree(json);
+        } catch (IOException e) {
+            return read(file, json, type); // which says what is wrong
+        }
+        return read(file, kind.migrate(file, tree) ? pretty(tree) : json, type);
     }
 
     static <T> T read(String file, byte[] json, Class<T> type) {

@@ -14,16 +14,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.LaterKey;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.config.Secrets;
-import org.quorumsgd.config.Setting;
+import org.quorumsgd.migration.StoredFile;
 
 /**
  * What a run is made of, enough to repeat it: {@code manifest.json}. Credentials, which it does not take to repeat it, are masked.
@@ -41,11 +39,14 @@ import org.quorumsgd.config.Setting;
  * @param cluster master, application id, executors, as Spark names them
  * @param start when the first round was begun
  * @param resumptions each time that the run went on after an interruption or a crash, in order
- * @param choices the settings that Quorum has chosen, with the placement; empty before behaviour 5
+ * @param choices the settings that Quorum has chosen, with the placement
  * @param dataChecksums checksums of a table that, unlike its SHA-256, do not depend on the agents; they tell whether two runs had the same data
+ * @param begunWith the {@link #release} that began the run, or null if no other has continued it
+ * @param quirks what sets the run apart from a new one
  * @param failure null, or what ended the run before its time; round, agent and quantity when it diverged
  */
 @JsonPropertyOrder({
+    "format",
     "run_id",
     "name",
     "status",
@@ -89,7 +90,13 @@ public record Manifest(
         List<ChosenSetting> choices,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonProperty
-        Map<String, String> dataChecksums) {
+        Map<String, String> dataChecksums,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
+        String begunWith,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonProperty
+        Set<Quirk> quirks) {
 
     /** The entry of {@code dataChecksums} that depends on all selected columns and on the split. The others are of single columns. */
     public static final String ROWS = "rows";
@@ -100,27 +107,20 @@ public record Manifest(
     /** The entry of {@code computing} that names an operator whose sums have no fixed order. */
     public static final String NONDETERMINISTIC = "nondeterministic";
 
-    /** Returns the behaviour version with which the run began. */
-    public Behaviour behaviour() {
-        return Behaviour.in(configuration);
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public int format() {
+        return StoredFile.MANIFEST.newest();
     }
 
-    /** Returns the settings that give the behaviour version and each {@link LaterKey} the value with which the run began. */
-    public List<Setting> readingSettings() {
-        Stream<Setting> keys = Stream.of(LaterKey.values())
-                .filter(later -> later.affects(configuration))
-                .map(later -> later.settingIn(configuration));
-        return configuration.containsKey(Keys.BEHAVIOUR.name())
-                ? keys.toList()
-                : Stream.concat(keys, Stream.of(Setting.of(Keys.BEHAVIOUR, Behaviour.V1.number())))
-                        .toList();
+    /** Names the build of Quorum that has written it. */
+    public String release() {
+        return release(versions.getOrDefault("quorum", "unknown"), commit);
     }
 
-    /** Returns {@link #readingSettings} as arguments of {@code --set}. */
-    public List<String> readingOverrides() {
-        return readingSettings().stream()
-                .map(setting -> setting.key().name() + "=" + setting.text())
-                .toList();
+    public static String release(String version, @Nullable String commit) {
+        return commit == null
+                ? version
+                : version + " (commit " + commit.substring(0, Math.min(8, commit.length())) + ")";
     }
 
     public Manifest {
@@ -140,99 +140,10 @@ public record Manifest(
         dataChecksums = ordered(dataChecksums);
         configuration = ordered(configuration);
         choices = choices == null ? List.of() : List.copyOf(choices);
+        quirks = quirks == null ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(quirks));
     }
 
-    /** A run without checksums of its table. */
-    public Manifest(
-            String runId,
-            String name,
-            RunStatus status,
-            @Nullable String failure,
-            Instant start,
-            List<Resumption> resumptions,
-            @Nullable Instant end,
-            int agents,
-            long parameters,
-            Long lateReports,
-            @Nullable String replays,
-            long seed,
-            @Nullable String commit,
-            Map<String, String> versions,
-            Map<String, String> computing,
-            Map<String, Object> cluster,
-            Map<String, String> dataSha256,
-            String configurationSha256,
-            Map<String, Object> configuration,
-            List<ChosenSetting> choices) {
-        this(
-                runId,
-                name,
-                status,
-                failure,
-                start,
-                resumptions,
-                end,
-                agents,
-                parameters,
-                lateReports,
-                replays,
-                seed,
-                commit,
-                versions,
-                computing,
-                cluster,
-                dataSha256,
-                configurationSha256,
-                configuration,
-                choices,
-                Map.of());
-    }
-
-    /** A run without recorded choices. */
-    public Manifest(
-            String runId,
-            String name,
-            RunStatus status,
-            @Nullable String failure,
-            Instant start,
-            List<Resumption> resumptions,
-            @Nullable Instant end,
-            int agents,
-            long parameters,
-            Long lateReports,
-            @Nullable String replays,
-            long seed,
-            @Nullable String commit,
-            Map<String, String> versions,
-            Map<String, String> computing,
-            Map<String, Object> cluster,
-            Map<String, String> dataSha256,
-            String configurationSha256,
-            Map<String, Object> configuration) {
-        this(
-                runId,
-                name,
-                status,
-                failure,
-                start,
-                resumptions,
-                end,
-                agents,
-                parameters,
-                lateReports,
-                replays,
-                seed,
-                commit,
-                versions,
-                computing,
-                cluster,
-                dataSha256,
-                configurationSha256,
-                configuration,
-                List.of());
-    }
-
-    /** A run that repeats no other, of which nobody has looked where it computes. */
+    /** Makes that of a new run that replays none, reads no table and has no choices. */
     public Manifest(
             String runId,
             String name,
@@ -270,7 +181,11 @@ public record Manifest(
                 cluster,
                 dataSha256,
                 configurationSha256,
-                configuration);
+                configuration,
+                List.of(),
+                Map.of(),
+                null,
+                Set.of());
     }
 
     /**
@@ -318,28 +233,22 @@ public record Manifest(
         return computedWith(settings);
     }
 
-    /** The manifest of a run that repeats the order of another one. */
-    public Manifest replaying(String run) {
-        return with(run, lateReports, status, end, failure, computing);
-    }
-
     /** The manifest with what else the bits depend on. */
     public Manifest computedWith(Map<String, String> itsComputing) {
-        return with(replays, lateReports, status, end, failure, itsComputing);
+        return with(lateReports, status, end, failure, itsComputing);
     }
 
     /** The manifest of the run as it stands after its end. */
     public Manifest ended(RunStatus endStatus, Instant endTime, @Nullable String endFailure) {
-        return with(replays, lateReports, endStatus, endTime, endFailure, computing);
+        return with(lateReports, endStatus, endTime, endFailure, computing);
     }
 
     /** The manifest after so many late reports. */
     public Manifest withLateReports(long count) {
-        return with(replays, count, status, end, failure, computing);
+        return with(count, status, end, failure, computing);
     }
 
     private Manifest with(
-            @Nullable String newReplays,
             long newLateReports,
             RunStatus newStatus,
             @Nullable Instant newEnd,
@@ -356,7 +265,7 @@ public record Manifest(
                 agents,
                 parameters,
                 newLateReports,
-                newReplays,
+                replays,
                 seed,
                 commit,
                 versions,
@@ -366,16 +275,18 @@ public record Manifest(
                 configurationSha256,
                 configuration,
                 choices,
-                dataChecksums);
+                dataChecksums,
+                begunWith,
+                quirks);
     }
 
     public byte[] toJson() {
         return Json.pretty(this);
     }
 
-    /** Reads what {@link #toJson} wrote; properties of later versions are passed over. */
+    /** Reads a manifest of any release. Unknown properties are passed over. */
     public static Manifest fromJson(String file, byte[] json) {
-        return Json.read(file, json, Manifest.class);
+        return Json.read(file, json, Manifest.class, StoredFile.MANIFEST);
     }
 
     private static <V> Map<String, V> ordered(@Nullable Map<String, V> map) {

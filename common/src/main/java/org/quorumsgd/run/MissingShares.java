@@ -3,7 +3,7 @@ package org.quorumsgd.run;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
-import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.migration.StoredFile;
 
 /**
  * How often each feature column of a table had no value in training: {@code missing.json}.
@@ -14,13 +14,10 @@ public record MissingShares(int format, Map<String, Double> shares) {
     /** The name of the file in a run directory. */
     public static final String FILE = "missing.json";
 
-    private static final int FORMAT = 1;
+    private static final int FORMAT = StoredFile.MISSING.newest();
 
     public MissingShares {
-        if (format != FORMAT) {
-            throw InvalidInputException.of("Invalid format of " + FILE + ": " + format + " (expected " + FORMAT
-                    + "; a later format needs a later version of Quorum)");
-        }
+
         shares = Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(shares)));
     }
 
@@ -34,6 +31,6 @@ public record MissingShares(int format, Map<String, Double> shares) {
 
     /** Reads what {@link #toJson} wrote. */
     public static MissingShares fromJson(String file, byte[] json) {
-        return Json.read(file, json, MissingShares.class);
+        return Json.read(file, json, MissingShares.class, StoredFile.MISSING);
     }
 }

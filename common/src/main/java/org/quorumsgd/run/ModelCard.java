@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.migration.StoredFile;
 
 /**
  * What a run's model takes and what it gives, to use it elsewhere: {@code model.json}, beside the file of the model.
@@ -43,7 +44,7 @@ public record ModelCard(
         @JsonProperty @Nullable JsonNode architecture,
         @JsonProperty @Nullable List<Double> weights) {
     /** The format that this version writes. */
-    public static final int VERSION = 3;
+    public static final int VERSION = StoredFile.MODEL.newest();
 
     /** Of the file in a run's directory. */
     public static final String NAME = "model.json";
@@ -55,37 +56,12 @@ public record ModelCard(
         classes = List.copyOf(classes);
     }
 
-    /** Makes a card with the components of version 1. */
-    public ModelCard(
-            int version,
-            String file,
-            List<Integer> input,
-            List<Float> mean,
-            List<Float> standardDeviation,
-            List<String> classes) {
-        this(version, file, input, mean, standardDeviation, classes, null, null, null);
-    }
-
-    /** Makes a card with the components of version 2. */
-    public ModelCard(
-            int version,
-            String file,
-            List<Integer> input,
-            List<Float> mean,
-            List<Float> standardDeviation,
-            List<String> classes,
-            @Nullable String family,
-            @Nullable Integer members,
-            @Nullable JsonNode architecture) {
-        this(version, file, input, mean, standardDeviation, classes, family, members, architecture, null);
-    }
-
-    /** Returns the weight of each member, in any version. */
+    /** Returns the weight of each member. */
     public List<Double> memberWeights() {
         return weights != null ? weights : Collections.nCopies(Objects.requireNonNullElse(members, 1), 1.0);
     }
 
-    /** Returns this card in the current version, with what version 1 lacks. */
+    /** Returns this card with its family and its members. */
     public ModelCard describing(String family, int members, @Nullable JsonNode architecture) {
         return new ModelCard(
                 VERSION,
@@ -100,10 +76,10 @@ public record ModelCard(
                 Collections.nCopies(members, 1.0));
     }
 
-    /** Returns the card of a classifier of images, in version 1. */
+    /** Returns the card of a classifier of images. */
     public static ModelCard ofImages(
             String file, List<Integer> input, List<Float> mean, List<Float> standardDeviation, List<String> classes) {
-        return new ModelCard(1, file, input, mean, standardDeviation, classes);
+        return new ModelCard(VERSION, file, input, mean, standardDeviation, classes, null, null, null, null);
     }
 
     /** Names of classes that are known by their numbers. */
@@ -111,9 +87,9 @@ public record ModelCard(
         return IntStream.range(0, classes).mapToObj(Integer::toString).toList();
     }
 
-    /** Returns the card of a model for rows of a table, in version 1. */
+    /** Returns the card of a model for rows of a table. */
     public static ModelCard ofTable(String file, int features, List<String> classes) {
-        return new ModelCard(1, file, List.of(features, 1, 1), List.of(), List.of(), classes);
+        return ofImages(file, List.of(features, 1, 1), List.of(), List.of(), classes);
     }
 
     public byte[] toJson() {
@@ -126,7 +102,7 @@ public record ModelCard(
      * @throws InvalidInputException with every problem of it
      */
     public static ModelCard fromJson(String file, byte[] json) {
-        ModelCard card = Json.read(file, json, ModelCard.class);
+        ModelCard card = Json.read(file, json, ModelCard.class, StoredFile.MODEL);
         card.check(file);
         return card;
     }
@@ -157,9 +133,7 @@ public record ModelCard(
 
     private void check(String source) {
         Problems problems = new Problems();
-        if (version < 1 || version > VERSION) {
-            problems.invalid("version of " + source, version, "1 to " + VERSION + "; this file needs a newer Quorum");
-        }
+
         if (members != null && members < 1) {
             problems.invalid("members in " + source, members, "at least 1");
         }

@@ -38,6 +38,11 @@ public final class QuorumHash {
         return HexFormat.of().formatHex(sha256().digest(bytes));
     }
 
+    /** Returns that of a checksum's eight bytes. */
+    public static String sha256(long checksum) {
+        return sha256(ByteBuffer.allocate(Long.BYTES).putLong(checksum).array());
+    }
+
     /** SHA-256 of the rest of a stream, in 64 lower-case hex digits. */
     public static String sha256(InputStream in) throws IOException {
         MessageDigest digest = sha256();

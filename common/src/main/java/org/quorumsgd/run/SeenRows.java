@@ -2,7 +2,7 @@ package org.quorumsgd.run;
 
 import java.util.List;
 import java.util.Set;
-import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.migration.StoredFile;
 
 /**
  * What a warm start needs to know about the rows of an earlier run, to tell whether its own held-out rows are unseen. Positions are those of
@@ -16,16 +16,13 @@ public record SeenRows(int format, List<Double> sample, double last, double leak
     /** The name of the file in a run directory. */
     public static final String FILE = "seen.json";
 
-    private static final int FORMAT = 1;
+    private static final int FORMAT = StoredFile.SEEN.newest();
 
     /** Stands for a run that has no such file. */
     public static final SeenRows UNKNOWN = of(List.of(), Double.POSITIVE_INFINITY);
 
     public SeenRows {
-        if (format != FORMAT) {
-            throw InvalidInputException.of("Invalid format of " + FILE + ": " + format + " (expected " + FORMAT
-                    + "; a later format needs a later version of Quorum)");
-        }
+
         sample = List.copyOf(sample);
     }
 
@@ -59,6 +56,6 @@ public record SeenRows(int format, List<Double> sample, double last, double leak
 
     /** Reads what {@link #toJson} wrote. */
     public static SeenRows fromJson(String file, byte[] json) {
-        return Json.read(file, json, SeenRows.class);
+        return Json.read(file, json, SeenRows.class, StoredFile.SEEN);
     }
 }

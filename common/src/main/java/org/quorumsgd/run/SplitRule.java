@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.SplitBy;
+import org.quorumsgd.migration.StoredFile;
 
 /**
  * Which rows a run holds out: {@code split.json}. Each row has a position, which is its time or a hash in [0, 1) of some of its columns. Rows from
@@ -39,14 +39,11 @@ public record SplitRule(
     /** The name of the file in a run directory. */
     public static final String FILE = "split.json";
 
-    private static final int FORMAT = 1;
+    private static final int FORMAT = StoredFile.SPLIT.newest();
     private static final double MILLIS_PER_DAY = 86_400e3;
 
     public SplitRule {
-        if (format != FORMAT) {
-            throw InvalidInputException.of("Invalid format of " + FILE + ": " + format + " (expected " + FORMAT
-                    + "; a later format needs a later version of Quorum)");
-        }
+
         columns = List.copyOf(columns);
         notFeatures = List.copyOf(notFeatures);
     }
@@ -180,6 +177,6 @@ public record SplitRule(
 
     /** Reads what {@link #toJson} wrote. */
     public static SplitRule fromJson(String file, byte[] json) {
-        return Json.read(file, json, SplitRule.class);
+        return Json.read(file, json, SplitRule.class, StoredFile.SPLIT);
     }
 }

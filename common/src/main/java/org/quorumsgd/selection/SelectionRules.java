@@ -12,10 +12,6 @@ import java.util.stream.Stream;
  * @param minImprovement the fraction by which a loss must fall to count as lower for the patience
  */
 public record SelectionRules(int models, int patience, double minImprovement) {
-    /** Makes rules under which any improvement counts. */
-    public SelectionRules(int models, int patience) {
-        this(models, patience, 0);
-    }
 
     /** Returns whether the best models are delivered rather than the last. */
     public boolean keepsBest() {

@@ -248,6 +248,12 @@ public record Classification(
     }
 
     @Override
+    public Task uncalibrated(Configuration configuration) {
+        Double stated = configuration.value(Keys.SELECTION_THRESHOLD).orElse(null);
+        return new Classification(label, classes, weightColumn, classWeights, stated, positiveClass);
+    }
+
+    @Override
     public void write(ObjectNode root) {
         root.putPOJO("classWeights", classWeights);
         root.put("threshold", threshold);

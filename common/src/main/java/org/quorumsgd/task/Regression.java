@@ -370,6 +370,11 @@ public record Regression(
     }
 
     @Override
+    public Task uncalibrated(Configuration configuration) {
+        return withShifts(List.of());
+    }
+
+    @Override
     public void write(ObjectNode root) {
         root.putPOJO("lossParameters", ofLabel.parameters());
         root.putPOJO("quantileShifts", shifts);

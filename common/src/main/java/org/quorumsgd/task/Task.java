@@ -115,6 +115,9 @@ public sealed interface Task extends Serializable permits Classification, Regres
     /** Returns the task with its threshold or its quantiles fitted, or nothing if there is nothing to fit. Given shifts take precedence. */
     Optional<Task> calibrated(Configuration configuration, Calibrator rows);
 
+    /** Returns the task as it was before {@link #calibrated}. */
+    Task uncalibrated(Configuration configuration);
+
     /** Adds the fields of {@code preparation.json} that only this kind of task has. */
     void write(ObjectNode root);
 

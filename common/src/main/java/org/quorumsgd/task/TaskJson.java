@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorumsgd.config.TrainingLoss;
 
-/** The fields of {@code preparation.json} that describe the task. The first label stands at the top level, as it has since version 1. */
+/** The fields of {@code preparation.json} that describe the task. The first label stands at the top level. */
 public final class TaskJson {
     private TaskJson() {}
 
@@ -40,9 +40,9 @@ public final class TaskJson {
                             : null,
                     root.path("positiveClass").textValue());
         }
-        boolean inFloats = root.required("format").asInt() < 3;
+
         List<Label> labels = new ArrayList<>();
-        labels.add(inFloats ? new Label(first.name(), (float) first.mean(), (float) first.scale()) : first);
+        labels.add(first);
         root.path("furtherLabels").forEach(node -> labels.add(label(node)));
         return new Regression(
                 Losses.of(loss, numbers(root.path("lossParameters"))),

@@ -4,26 +4,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.metric.ClassSums;
+import org.quorumsgd.metric.LabelSums;
+import org.quorumsgd.metric.NumberSums;
 
 final class ScoresTest {
     private static final float[] PREDICTIONS = {1, 2, 4, 8};
     private static final float[] TARGETS = {2, 2, 3, 5};
 
+    private static Scores ofNumbers(float[] predictions, float[] targets) {
+        NumberSums sums = new NumberSums(1);
+        for (int i = 0; i < targets.length; i++) {
+            sums.labels().get(0).add(predictions[i], targets[i], 0, false, 1);
+        }
+        return Scores.of(sums, targets.length);
+    }
+
+    private static double area(float[] probabilities, int[] labels) {
+        Scores scores = EvaluationSums.ofClassifier(probabilities, labels, 2).scores();
+        return ((ClassSums) scores.sums().orElseThrow()).ranking().areaUnderCurve();
+    }
+
     @Test
     void measuresOfNumbersAreTheirFormulas() {
-        Scores scores = Scores.ofNumbers(PREDICTIONS, TARGETS);
-        assertThat(scores.rootMeanSquare(4)).isEqualTo(Math.sqrt(11 / 4.0));
-        assertThat(scores.meanAbsolute(4)).isEqualTo(5 / 4.0);
-        assertThat(scores.unexplained(4)).isCloseTo(11 / 6.0, within(1e-15)); // deviations of the targets: -1, -1, 0, 2
-        assertThat(scores.areaUnderCurve()).isNaN();
+        Scores scores = ofNumbers(PREDICTIONS, TARGETS);
+        LabelSums sums = ((NumberSums) scores.sums().orElseThrow()).labels().get(0);
+
+        assertThat(sums.rootMeanSquare()).isEqualTo(Math.sqrt(11 / 4.0));
+        assertThat(sums.meanAbsolute()).isEqualTo(5 / 4.0);
+        assertThat(sums.unexplained()).isCloseTo(11 / 6.0, within(1e-15)); // deviations of the targets: -1, -1, 0, 2
         assertThat(new EvaluationSums(0, -4, 4, scores).errorRate()).isCloseTo(11 / 6.0, within(1e-15));
     }
 
     @Test
     void partsAddUpToTheWhole() {
-        Scores whole = Scores.ofNumbers(PREDICTIONS, TARGETS);
-        Scores first = Scores.ofNumbers(new float[] {1, 2}, new float[] {2, 2});
-        Scores second = Scores.ofNumbers(new float[] {4, 8}, new float[] {3, 5});
+        Scores whole = ofNumbers(PREDICTIONS, TARGETS);
+        Scores first = ofNumbers(new float[] {1, 2}, new float[] {2, 2});
+        Scores second = ofNumbers(new float[] {4, 8}, new float[] {3, 5});
         assertThat(first.plus(second)).isEqualTo(whole);
         assertThat(Scores.NONE.plus(whole)).isEqualTo(whole);
         assertThat(whole.plus(Scores.NONE)).isEqualTo(whole);
@@ -35,9 +52,8 @@ final class ScoresTest {
         float[] probabilities = {0.5f, 0.5f, 0.75f, 0.25f, 0.5f, 0.5f, 0.25f, 0.75f};
         int[] labels = {0, 1, 1, 0};
         float[] another = {0.875f, 0.125f, 0.25f, 0.75f, 0.5f, 0.5f, 0.5f, 0.5f};
-        assertThat(Scores.ofTwoClasses(probabilities, labels).areaUnderCurve()).isEqualTo(0.5 / 4);
-        assertThat(Scores.ofTwoClasses(another, labels).areaUnderCurve()).isEqualTo(3.5 / 4);
-        assertThat(Scores.ofTwoClasses(another, new int[] {1, 1, 1, 1}).areaUnderCurve())
-                .isNaN();
+        assertThat(area(probabilities, labels)).isEqualTo(0.5 / 4);
+        assertThat(area(another, labels)).isEqualTo(3.5 / 4);
+        assertThat(area(another, new int[] {1, 1, 1, 1})).isNaN();
     }
 }

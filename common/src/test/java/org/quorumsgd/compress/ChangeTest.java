@@ -15,7 +15,7 @@ final class ChangeTest {
     @ParameterizedTest
     @EnumSource(Quantizer.class)
     void aRoundedMoveTravelsExactlyAndHardlyLargerThanItsMessage(Quantizer quantizer) {
-        Compression back = new Compression(quantizer, 0.1, true).back();
+        Compression back = new Compression(quantizer, 0.1).back();
         SplittableRandom random = new SplittableRandom(1);
         float[] base = new float[LENGTH];
         float[] target = new float[LENGTH];

@@ -61,14 +61,13 @@ final class EffectsTest {
     }
 
     @Test
-    void anEarlierBehaviourKeepsWhatItRanAndSaysWhatItIgnores() {
-        Configuration earlier = load("behaviour = 6, coupling.period = 5, simulation.noise = 1");
-
-        assertThat(earlier.warnings()).containsExactly("simulation.noise has no effect with problem = images");
-        assertThat(earlier.asSimulation().warnings())
-                .containsExactly("coupling.period has no effect with behaviour = 6");
-        assertThat(earlier.asSimulation().simulatedAt(1).value(Keys.COUPLING_PERIOD))
-                .isEqualTo(1);
+    void aRetiredKeyIsWarnedOfAndChangesNothing() {
+        for (Configuration given : List.of(load("behaviour = 3"), load("", "behaviour=3"))) {
+            assertThat(given).isEqualTo(load(""));
+            assertThat(given.warnings())
+                    .containsExactly(
+                            "behaviour has no effect, because every run follows this release's rules; remove it");
+        }
     }
 
     @Test
@@ -91,7 +90,6 @@ final class EffectsTest {
                         .with(new LongRounds(400, false), OptionalDouble.empty())
                         .value(Keys.COUPLING_PERIOD))
                 .isEqualTo(1);
-        assertThat(load(model, "behaviour=6").value(Keys.COUPLING_PERIOD)).isEqualTo(16);
     }
 
     private static Configuration load(String file, String... overrides) {

@@ -35,23 +35,22 @@ final class EffortTest {
     @Test
     void whatTheUserStatesTurnsAutomaticChoicesOff() {
         assertThat(of().value(Keys.SELECTION_PATIENCE)).contains(4);
-        assertThat(List.of("epochs=9", "selection.patience=null", "behaviour=2", "data.validation-fraction=0"))
+        assertThat(List.of("epochs=9", "selection.patience=null", "data.validation-fraction=0"))
                 .allMatch(setting -> of(setting).value(Keys.SELECTION_PATIENCE).isEmpty());
         assertThat(GroupVariant.of(of())).hasSize(8).doesNotHaveDuplicates();
-        assertThat(List.of("model.dropout=0.1", "behaviour=2"))
-                .allMatch(setting -> GroupVariant.of(of(setting)).isEmpty());
+        assertThat(GroupVariant.of(of("model.dropout=0.1"))).isEmpty();
         assertThat(of("groups=1").value(Keys.COUPLING_PERIOD_RULE)).isEqualTo(PeriodRule.SPREAD);
         assertThat(of("groups=1", "coupling.period=5").value(Keys.COUPLING_PERIOD_RULE))
                 .isEqualTo(PeriodRule.FIXED);
     }
 
     @Test
-    void onlyNewClassifiersHaveGroupsWithAFarHigherPenalty() {
-        assertThat(Stream.of("behaviour=4", "behaviour=3", "model.loss=squared")
+    void onlyClassifiersHaveGroupsWithAFarHigherPenalty() {
+        assertThat(Stream.of("model.loss=cross-entropy", "model.loss=squared")
                         .map(key -> ConfigurationLoader.fromText(
                                 "model.preset = table, data.path = rows", "test", List.of(key)))
                         .map(configuration ->
                                 GroupVariant.of(configuration).get(1).l2()))
-                .containsExactly(30.0, 3.0, 3.0);
+                .containsExactly(30.0, 3.0);
     }
 }

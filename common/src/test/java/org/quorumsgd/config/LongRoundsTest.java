@@ -35,16 +35,12 @@ final class LongRoundsTest {
     @ValueSource(
             strings = {
                 "coupling.gain = 5",
-                "coupling.period = 4, behaviour = 5",
                 "coupling.gain = 0",
                 "algorithm = none",
                 "algorithm = qsgd, coupling.period-rule = fixed",
-                "quorum { average = exponential, average-weight = 0.99 }, behaviour = 6",
-                "algorithm = easgd, behaviour = 5",
                 "algorithm = qsgd, coupling { gain = 5, period = 4 }",
                 "algorithm = slowmo, coupling.period = 8, outer.momentum = 0.3",
-                "rounds = 9",
-                "behaviour = 3"
+                "rounds = 9"
             })
     void aStatedCouplingKeepsItsMeaning(String key) {
         assertThat(chosen(RESNET + key, 50_000)).isEqualTo(load(RESNET + key));
@@ -89,8 +85,7 @@ final class LongRoundsTest {
         "exchange.top-k = 0.1, QSGD, STEERED, 100",
         "quorum.average = none, QSGD, STEERED, 100",
         "algorithm = slowmo, SLOWMO, STEERED, 100",
-        "algorithm = local-sgd, LOCAL_SGD, STEERED, 100",
-        "behaviour = 5, DILOCO, STEERED, 100"
+        "algorithm = local-sgd, LOCAL_SGD, STEERED, 100"
     })
     void oneStatedSettingStaysAndTheOthersFitIt(String setting, Algorithm algorithm, PeriodRule rule, int period) {
         Configuration stated = load(PYTHON + setting);
@@ -107,17 +102,16 @@ final class LongRoundsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"7, 500, 14", "7, 5000, 100", "7, 30000, 300", "7, 500000, 500", "6, 5000, 64"})
-    void aSinglePythonAgentReportsAboutOnceAnEpoch(int behaviour, long examples, int period) {
-        assertThat(chosen(PYTHON + "agents = 1, behaviour = " + behaviour, examples)
-                        .value(Keys.COUPLING_PERIOD))
+    @CsvSource({"500, 14", "5000, 100", "30000, 300", "500000, 500"})
+    void aSinglePythonAgentReportsAboutOnceAnEpoch(long examples, int period) {
+        assertThat(chosen(PYTHON + "agents = 1", examples).value(Keys.COUPLING_PERIOD))
                 .isEqualTo(period);
     }
 
     @Test
     void aLargeModelKeepsItsLongRounds() {
         assertThat(load(PYTHON)
-                        .with(new LongRounds(50_000, false, true, false, true), OptionalDouble.empty())
+                        .with(new LongRounds(50_000, false, true, false, true, false), OptionalDouble.empty())
                         .value(Keys.ALGORITHM))
                 .isEqualTo(Algorithm.DILOCO);
     }
@@ -128,14 +122,14 @@ final class LongRoundsTest {
                         .value(Keys.OUTER_MOMENTUM))
                 .isZero();
         assertThat(load(PYTHON + "algorithm = diloco")
-                        .with(new LongRounds(50_000, false, false, false), OptionalDouble.of(0.1))
+                        .with(new LongRounds(50_000, false, false, false, false, false), OptionalDouble.of(0.1))
                         .value(Keys.OUTER_MOMENTUM))
                 .isZero();
     }
 
     @Test
-    void aShortPythonRunOfBehaviour4OnlyAveragesAndRunningStatisticsRuleOutAMovingAverage() {
-        assertThat(chosen(PYTHON + "behaviour = 4", 1000).value(Keys.ALGORITHM)).isEqualTo(Algorithm.LOCAL_SGD);
+    void runningStatisticsRuleOutAMovingAverage() {
+
         assertThat(chosen(PYTHON, 50_000).value(Keys.QUORUM_AVERAGE)).isEqualTo(AverageName.EXPONENTIAL);
         assertThat(load(PYTHON)
                         .with(new LongRounds(50_000, true), OptionalDouble.empty())
@@ -148,8 +142,7 @@ final class LongRoundsTest {
     void theAgentsKeepTheirOptimiser(String model) {
         for (Key<?> key : List.of(
                 Keys.OPTIMISER_NAME, Keys.LEARNING_RATE_INITIAL, Keys.OPTIMISER_WEIGHT_DECAY, Keys.OPTIMISER_BETA2)) {
-            assertThat(chosen(model, 50_000).text(key))
-                    .isEqualTo(load(model + "behaviour = 3").text(key));
+            assertThat(chosen(model, 50_000).text(key)).isEqualTo(load(model).text(key));
         }
         assertThat(chosen(model, 50_000).warnings()).isEmpty();
     }
@@ -184,7 +177,6 @@ final class LongRoundsTest {
     @ValueSource(
             strings = {
                 "agents = 7",
-                "behaviour = 6",
                 "algorithm = diloco",
                 "outer.momentum = 0.5",
                 "optimiser.name = adamw",

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class ModelSettingsTest {
     private static final ModelSettings TRAINER =
-            new ModelSettings(Map.of("batch-size", 8, "gradient.clip-norm", 1.0), Map.of("epochs", 100.0));
+            new ModelSettings(Map.of("batch-size", 8, "gradient.clip-norm", 1.0), Map.of("epochs", 100.0), null);
 
     private static Configuration given(String... stated) {
         return ConfigurationLoader.fromText("model.python = \"m.py:f\", data.path = rows.csv", "test", List.of(stated));
@@ -56,9 +56,6 @@ final class ModelSettingsTest {
     void aKeyThatHasNothingToDoWithTheCouplingLeavesTheAlgorithm() {
         for (String stated : List.of("deadline.action=wait", "quorum.reported=centre", "exchange.delay=0")) {
             assertThat(fineTuned(given(stated), 110_000_000)).as(stated).isEqualTo(Algorithm.QSGD);
-            assertThat(fineTuned(given(stated, "behaviour=6"), 110_000_000))
-                    .as(stated)
-                    .isEqualTo(Algorithm.DILOCO);
         }
     }
 
@@ -69,7 +66,7 @@ final class ModelSettingsTest {
 
     private static Algorithm fineTuned(Configuration given, long parameters) {
         return given.with(
-                        new LongRounds(6400, false, true, false, true),
+                        new LongRounds(6400, false, true, false, true, false),
                         OptionalDouble.of(5e-5),
                         new ModelSettings(Map.of(), Map.of(), parameters))
                 .value(Keys.ALGORITHM);
@@ -77,14 +74,14 @@ final class ModelSettingsTest {
 
     @Test
     void aResumedRunKeepsWhatItBeganWith() {
-        Configuration begun = chosen(given(), new ModelSettings(Map.of(), Map.of()));
+        Configuration begun = chosen(given(), new ModelSettings(Map.of(), Map.of(), null));
 
-        assertThat(chosen(given().withChoicesOf(begun), TRAINER)).isEqualTo(begun);
+        assertThat(chosen(given().resuming(begun), TRAINER)).isEqualTo(begun);
     }
 
     @Test
     void aValueThatItsKeyDoesNotAllowIsNamed() {
-        assertThatThrownBy(() -> chosen(given(), new ModelSettings(Map.of("batch-size", 0), Map.of())))
+        assertThatThrownBy(() -> chosen(given(), new ModelSettings(Map.of("batch-size", 0), Map.of(), null)))
                 .hasMessageContaining("Invalid batch-size of the model's trainer: 0 (expected a whole number >= 1");
     }
 }

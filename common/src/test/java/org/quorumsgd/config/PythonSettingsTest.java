@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
+import java.util.OptionalDouble;
 import org.junit.jupiter.api.Test;
 
 final class PythonSettingsTest {
@@ -13,22 +14,26 @@ final class PythonSettingsTest {
                 "model.python = \"net:parts\", data.path = rows\n" + text, "test", List.of());
     }
 
+    private static Configuration withOwnOptimiser(String text) {
+        return load(text + "\nrounds = 9").with(new LongRounds(1000, false), OptionalDouble.of(0.03));
+    }
+
     @Test
     void theModelsOptimiserAndRateApplyUnlessOthersAreGiven() {
-        Configuration own = load("algorithm = easgd, agents = 3").forOptimiser(0.03);
+        Configuration own = withOwnOptimiser("algorithm = easgd, agents = 3");
         assertThat(own.value(Keys.OPTIMISER_NAME)).isEqualTo(OptimiserName.PYTHON);
         assertThat(own.value(Keys.LEARNING_RATE_INITIAL)).isEqualTo(0.03);
         assertThat(own.value(Keys.COUPLING_GAIN)).isCloseTo(10, within(1e-9));
         assertThat(own.warnings()).isEmpty();
 
-        assertThat(load("learning-rate.initial = 0.5").forOptimiser(0.03).value(Keys.LEARNING_RATE_INITIAL))
+        assertThat(withOwnOptimiser("learning-rate.initial = 0.5").value(Keys.LEARNING_RATE_INITIAL))
                 .isEqualTo(0.5);
-        assertThat(load("optimiser.name = adam").forOptimiser(0.03)).isEqualTo(load("optimiser.name = adam"));
+        assertThat(withOwnOptimiser("optimiser.name = adam")).isEqualTo(load("optimiser.name = adam, rounds = 9"));
     }
 
     @Test
     void whatTheModelsOptimiserCannotDoIsRejected() {
-        assertThatThrownBy(() -> load("algorithm = downpour").forOptimiser(0.03))
+        assertThatThrownBy(() -> withOwnOptimiser("algorithm = downpour"))
                 .hasMessageStartingWith("Invalid optimiser.name: python");
         assertThatThrownBy(() -> load("model.l2 = 0.1"))
                 .hasMessageStartingWith("Invalid model.l2: 0.1 (expected none with model.python");

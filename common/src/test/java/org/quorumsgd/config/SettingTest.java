@@ -24,7 +24,7 @@ final class SettingTest {
         assertThat(ConfigurationLoader.from(all, List.of())).isEqualTo(configuration);
         assertThat(ConfigurationLoader.fromText(Setting.render(all), "test", List.of()))
                 .isEqualTo(configuration);
-        assertThat(ConfigurationLoader.fromRecord(configuration.asMap(), "test", List.of(), List.of()))
+        assertThat(ConfigurationLoader.fromRecord(configuration.asMap(), "test", List.of()))
                 .isEqualTo(configuration);
     }
 
@@ -41,15 +41,12 @@ final class SettingTest {
     }
 
     @Test
-    void aRecordYieldsToSettingsAndTheseToOverrides() {
+    void aRecordYieldsToOverrides() {
         Configuration configuration = ConfigurationLoader.fromRecord(
-                Map.of("seed", 7, "agents", 2, "epochs", 1),
-                "test",
-                List.of(Setting.of(Keys.AGENTS, 3), Setting.of(Keys.EPOCHS, 2.0)),
-                List.of("epochs=5"));
+                Map.of("seed", 7, "agents", 2, "epochs", 1), "test", List.of("epochs=5"));
 
         assertThat(configuration)
-                .isEqualTo(ConfigurationLoader.fromText("seed = 7, agents = 3, epochs = 5", "test", List.of()));
+                .isEqualTo(ConfigurationLoader.fromText("seed = 7, agents = 2, epochs = 5", "test", List.of()));
     }
 
     @Test

@@ -49,10 +49,9 @@ final class TableSettingsTest {
     }
 
     @Test
-    void aLengthInRoundsHasTheStepsThatItHadWithBehaviourTwo() {
+    void aLengthInRoundsGetsShortRounds() {
         assertThat(chosen("agents = 2, rounds = 300", 700_000).value(Keys.COUPLING_PERIOD))
-                .isEqualTo(chosen("agents = 2, rounds = 300, behaviour = 2", 700_000)
-                        .value(Keys.COUPLING_PERIOD));
+                .isLessThan(chosen("agents = 2", 700_000).value(Keys.COUPLING_PERIOD));
     }
 
     @Test
@@ -140,7 +139,7 @@ final class TableSettingsTest {
     void aPredictableLabelGetsMorePassesAndUnitsAndAWarmStartKeepsItsWidth() {
         assertThat(large("", 0.8).value(Keys.EPOCHS))
                 .isEqualTo(2 * large("", 0.1).value(Keys.EPOCHS));
-        assertThat(large("behaviour = 3", 0.8)).isEqualTo(large("behaviour = 3", 0.1));
+
         assertThat(List.of(large("", 0.8), large("", 0.1), large("", 0.8, 128, 128), large("", 0.1, 256, 256)))
                 .map(chosen -> chosen.value(Keys.MODEL_HIDDEN).get(0))
                 .containsExactly(256, 128, 128, 256);

@@ -15,6 +15,7 @@ import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Scores;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Batch;
+import org.quorumsgd.metric.NumberSums;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.EvaluationReport.CalibrationBin;
@@ -106,7 +107,9 @@ final class FinalEvaluationTest {
     @Test
     void onlyTheColumnThatTheModelUsesIsImportant() {
         Regression task = Regression.of(new Squared(), List.of(new Label("y", 0, 10)));
-        EvaluationSums known = new EvaluationSums(0, -1, 1, Scores.ofNumbers(new float[1], new float[1]));
+        NumberSums sums = new NumberSums(1);
+        sums.labels().get(0).add(0, 0, 0, false, 1);
+        EvaluationSums known = new EvaluationSums(0, -1, 1, Scores.of(sums, 1));
         Importance importance = ImportanceSums.of(
                         new SecondColumn(), new NumberReport(task, task, known), 2, 1, new RandomStreams(1))
                 .importance("RMSE");

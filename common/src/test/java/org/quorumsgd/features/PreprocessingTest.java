@@ -130,7 +130,7 @@ final class PreprocessingTest {
     @Test
     void aLaterOrDamagedFileIsRejectedInOneLine() {
         assertThatThrownBy(() -> Preprocessing.fromJson("{\"format\": 6}", "file"))
-                .hasMessage("Invalid format of file: 6 (expected at most 5)");
+                .hasMessage("Invalid format of file: 6 (expected at most 5; this file needs a newer Quorum)");
         assertThatThrownBy(() -> Preprocessing.fromJson(TABLE.toJson().replace("edges", "other"), "file"))
                 .isInstanceOf(InvalidInputException.class)
                 .hasMessageContaining("edges")

@@ -32,6 +32,7 @@ class RunFilesTest {
         assertThat(new String(manifest().toJson(), StandardCharsets.UTF_8))
                 .isEqualTo("""
                         {
+                          "format" : 2,
                           "run_id" : "digits-1",
                           "name" : "digits",
                           "status" : "running",
@@ -190,30 +191,12 @@ class RunFilesTest {
     }
 
     @Test
-    void aRunOnImagesKeepsTheDecodingAndLayoutThatItBeganWith() {
-        assertThat(manifest(Map.of("data", Map.of("format", "auto"), "model", Map.of("backend", "torch")))
-                        .readingOverrides())
-                .containsExactly(
-                        "data.decoding=basic",
-                        "model.tensor-layout=basic",
-                        "model.cpu-convolution=direct",
-                        "behaviour=1");
-        assertThat(manifest(Map.of(
-                                "data",
-                                Map.of("format", "folder", "decoding", "viewer"),
-                                "model",
-                                Map.of("backend", "dl4j")))
-                        .readingOverrides())
-                .containsExactly("data.decoding=viewer", "behaviour=1");
-    }
-
-    @Test
     void aManifestWithABadTimeIsRefused() {
         String json = new String(manifest().toJson(), StandardCharsets.UTF_8).replace("2026-02-03T04", "yesterday");
 
         assertThatThrownBy(() -> Manifest.fromJson("manifest.json", json.getBytes(StandardCharsets.UTF_8)))
                 .isInstanceOf(InvalidInputException.class)
-                .hasMessageStartingWith("Invalid manifest.json: line 6: ")
+                .hasMessageStartingWith("Invalid manifest.json: line 7: ")
                 .hasMessageContaining("not an ISO-8601 time in UTC");
     }
 

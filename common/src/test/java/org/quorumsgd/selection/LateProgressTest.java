@@ -12,7 +12,7 @@ final class LateProgressTest {
         Selection selection = Selection.START;
         LateProgress progress = new LateProgress(4, selection);
         for (int round = 1; round <= losses.length; round++) {
-            selection = new SelectionRules(1, 0)
+            selection = new SelectionRules(1, 0, 0)
                     .next(
                             selection,
                             new Candidate(

@@ -9,7 +9,7 @@ import org.quorumsgd.vector.HeapVector;
 final class SelectionRulesTest {
     @Test
     void keepsTheModelsWithTheLowestLossesTheBestFirstAndOfEqualOnesTheEarlier() {
-        Selection selection = after(new SelectionRules(3, 0), 5, 2, Double.NaN, 4, 2, 1, 9);
+        Selection selection = after(new SelectionRules(3, 0, 0), 5, 2, Double.NaN, 4, 2, 1, 9);
 
         assertThat(selection.best()).extracting(Candidate::round).containsExactly(6, 2, 5);
         assertThat(selection.model().orElseThrow().parameters().hostValues()).containsExactly(6, 2, 5);
@@ -17,7 +17,7 @@ final class SelectionRulesTest {
 
     @Test
     void patienceCountsEvaluationsSinceTheLowestLoss() {
-        SelectionRules rules = new SelectionRules(0, 2);
+        SelectionRules rules = new SelectionRules(0, 2, 0);
 
         assertThat(rules.stops(after(rules, 3, 4, 2, 2))).isFalse();
         assertThat(rules.stops(after(rules, 3, 4, 2, 2, Double.POSITIVE_INFINITY)))
@@ -30,7 +30,7 @@ final class SelectionRulesTest {
 
     @Test
     void aRoundCountsOnce() {
-        SelectionRules rules = new SelectionRules(2, 1);
+        SelectionRules rules = new SelectionRules(2, 1, 0);
         Selection once = after(rules, 3);
 
         assertThat(rules.next(once, candidate(1, 3))).isEqualTo(once);

@@ -14,12 +14,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.RetiredKeys;
 import org.quorumsgd.config.WholeFile;
 import org.quorumsgd.report.Directory;
-import org.quorumsgd.run.Column;
 import org.quorumsgd.run.TableSchema;
 
 /**
@@ -49,10 +48,8 @@ final class EarlierExport {
 
     private boolean isTable(TableSchema table, String csv) throws IOException {
         Set<String> known = new HashSet<>();
-        Stream.concat(
-                        table.columns().stream().map(Column::name),
-                        Keys.all().stream().map(Key::name))
-                .forEach(known::add);
+        table.columns().forEach(column -> known.add(column.name()));
+        Stream.concat(Keys.all().stream(), RetiredKeys.all().stream()).forEach(key -> known.add(key.name()));
         try (InputStream in = directory.open(csv);
                 BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
             String header = lines.readLine();

@@ -10,11 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.LaterKey;
-import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.report.BatchRun;
 import org.quorumsgd.report.ConfigurationText;
 import org.quorumsgd.report.Directory;
@@ -93,19 +89,12 @@ final class ChangedSettings {
         }
     }
 
-    /** Those that its version did not know have the value that does what that version did, which for most is the default. */
+    /** A key that the manifest lacks has its default. */
     private static Map<String, String> keys(Manifest manifest) {
         Map<String, String> keys =
                 new TreeMap<>(ConfigurationText.flat(Configuration.defaults().asMap()));
         keys.putAll(ConfigurationText.flat(manifest.configuration()));
-        Stream.of(LaterKey.values())
-                .filter(later -> later.affects(manifest.configuration()))
-                .forEach(later -> keys.put(later.key(), later.valueIn(manifest.configuration())));
-        if (ProblemName.QUADRATIC.label().equals(keys.get(Keys.PROBLEM.name()))) {
-            keys.remove(Keys.BEHAVIOUR.name()); // no version has changed anything about it
-        } else {
-            keys.put(Keys.BEHAVIOUR.name(), String.valueOf(manifest.behaviour().number()));
-        }
+
         return keys;
     }
 

@@ -64,18 +64,13 @@ record RunData(String source, Map<String, String> definition, Map<String, String
     /** They choose the period of a split by time. In any other split they only change the size of a sample. */
     private static final Set<String> FRACTIONS = names(Keys.DATA_TEST_FRACTION, Keys.DATA_VALIDATION_FRACTION);
 
-    /** Beside the keys of {@code data}, these decide which columns are read and how the rows are split. */
-    private static final Set<String> SELECTION = names(
-            Keys.BEHAVIOUR,
-            Keys.MODEL_PRESET,
-            Keys.MODEL_PYTHON,
-            Keys.MODEL_LOSS,
-            Keys.START_FROM,
-            Keys.SELECTION_REFIT);
+    /** Beside the keys of {@code data}, and the release, these decide which columns are read and how the rows are split. */
+    private static final Set<String> SELECTION =
+            names(Keys.MODEL_PRESET, Keys.MODEL_PYTHON, Keys.MODEL_LOSS, Keys.START_FROM, Keys.SELECTION_REFIT);
 
     static RunData of(Manifest manifest) {
         Map<String, String> settings = new TreeMap<>(ConfigurationText.flat(manifest.configuration()));
-        manifest.readingSettings().forEach(setting -> settings.put(setting.key().name(), setting.text()));
+
         settings.entrySet().removeIf(setting -> setting.getValue().equals(DEFAULTS.get(setting.getKey())));
         boolean isTable = isTable(manifest);
         boolean hasTime = settings.containsKey(Keys.DATA_TIME_COLUMN.name());
@@ -126,12 +121,13 @@ record RunData(String source, Map<String, String> definition, Map<String, String
 
     private static Map<String, String> ofTable(Manifest manifest, Map<String, String> settings) {
         settings.replace(Keys.MODEL_PYTHON.name(), "any");
-        String selection = sha256(
-                only(settings, key -> SELECTION.contains(key) || (key.startsWith("data.") && !SOURCE.contains(key))));
+        String selection = sha256(List.of(
+                manifest.release(),
+                only(settings, key -> SELECTION.contains(key) || (key.startsWith("data.") && !SOURCE.contains(key)))));
         Map<String, String> checksums = new HashMap<>();
         manifest.dataChecksums()
                 .forEach((name, value) -> checksums.put(name.equals(Manifest.ROWS) ? name + selection : name, value));
-        // Runs of earlier versions have only this one, which also depends on the number of agents.
+        // Some runs have only this one, which may also depend on the number of agents.
         files(manifest).values().forEach(sha256 -> checksums.put(manifest.agents() + " agents" + selection, sha256));
         return checksums;
     }

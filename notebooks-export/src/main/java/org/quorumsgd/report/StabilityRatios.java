@@ -28,8 +28,7 @@ final class StabilityRatios {
         try {
             return RunFiles.readAll(List.of(run.directory()), (files, facts) -> {
                         Configuration given = ConfigurationLoader.fromRecord(
-                                        facts.manifest().configuration(), RunFiles.MANIFEST, List.of(), List.of())
-                                .withBehaviour(facts.manifest().behaviour());
+                                facts.manifest().configuration(), RunFiles.MANIFEST, List.of());
                         return run.ends().isEmpty() ? List.of(ofTraining(given, files)) : ofGains(given, run);
                     })
                     .get(0);

@@ -34,9 +34,8 @@ public final class ArrowColumns {
             boolean without = pattern.startsWith("!");
             String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
             List<String> matched = names.stream()
-                    .filter(name -> TableOpener.matchesColumn(pattern, schema, name, configuration.behaviour()))
-                    .filter(name ->
-                            !notFeatures.contains(name) || TableOpener.names(pattern, name, configuration.behaviour()))
+                    .filter(name -> TableOpener.matchesColumn(pattern, schema, name))
+                    .filter(name -> !notFeatures.contains(name) || TableOpener.names(pattern, name))
                     .toList();
             if (matched.isEmpty()) {
                 problems.invalid(Keys.DATA_FEATURES.name(), glob, known);

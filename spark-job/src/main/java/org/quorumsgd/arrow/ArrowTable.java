@@ -15,9 +15,11 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.reading.Precedent;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.split.SplitFitter;
 import org.quorumsgd.split.TableSplit;
@@ -31,25 +33,25 @@ public final class ArrowTable {
     private final boolean numbered;
     private final KeyedRows rows;
     private final RowCounts counts;
+    private final String sha256;
 
     /**
      * Reads the table that a configuration names once.
      *
-     * @param known how an earlier run read its table
-     * @param rule the split of that run, which is inherited
+     *
      * @throws InvalidInputException with every problem of the table
      */
-    public ArrowTable(
-            SparkSession session, Configuration configuration, Optional<TableReading> known, Optional<SplitRule> rule) {
-        this.opener = new TableOpener(configuration, known);
+    public ArrowTable(SparkSession session, Configuration configuration, Precedent precedent) {
+        this.opener = new TableOpener(configuration, precedent);
         Dataset<Row> table = opener.open(session);
         Optional<Dataset<Row>> test = opener.openTest(session);
-        SplitFitter fitter = new SplitFitter(table, opener.indices(session), configuration, rule);
+        SplitFitter fitter = new SplitFitter(table, opener.indices(session), configuration, precedent);
         this.names = ArrowColumns.selected(table.schema(), configuration, fitter.notFeatures());
         this.id = configuration.value(Keys.DATA_ID_COLUMN);
         this.split = fitter.fit(names, names::equals);
         KeyedRows byValues = KeyedRows.of(table, test, names, id, split, false);
         RowCounts first = count(byValues);
+        this.sha256 = QuorumHash.sha256(first.checksum);
         // Copies have one hash, which would give them all to one agent.
         this.numbered = first.isMostlyCopies();
         this.rows = numbered ? KeyedRows.of(table, test, names, id, split, true) : byValues;
@@ -91,6 +93,11 @@ public final class ArrowTable {
     /** Returns a sum over all rows that changes with any of their values or splits, but not with their order. */
     public long checksum() {
         return counts.checksum;
+    }
+
+    /** Returns a hash of the rows and their splits, which does not depend on how they are dealt. */
+    public String sha256() {
+        return sha256;
     }
 
     /** Estimates the bytes that a row takes in an agent's files. */

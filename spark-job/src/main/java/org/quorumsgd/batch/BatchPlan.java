@@ -3,11 +3,13 @@ package org.quorumsgd.batch;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
@@ -17,6 +19,7 @@ import org.quorumsgd.config.ProblemsByRun;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
+import org.quorumsgd.plan.RecordedRun;
 import org.quorumsgd.plan.Request;
 import org.quorumsgd.report.GateVerdict;
 import org.quorumsgd.run.RunStatus;
@@ -52,22 +55,16 @@ public record BatchPlan(
         boolean isPossible = problems.isEmpty();
         Optional<LastNight> nights = retraining.map(Retraining::nights).or(() -> request.nights(planner.hadoop()));
         Set<String> setAside = nights.map(LastNight::setAside).orElse(Set.of());
-        List<Batch.Run> staying = batch.runs().stream()
-                .filter(run -> !setAside.contains(run.label()))
-                .toList();
-        FormerBehaviour former = isPossible && request.resumes()
-                ? FormerBehaviour.of(staying, planner.hadoop(), request.directory())
-                : FormerBehaviour.NONE;
 
         for (Batch.Run run : batch.runs()) { // before any of them reads its data
-            if (isPossible && !former.appliedTo(run.configuration()).simulates()) {
-                planner.onDevice(request(request, setAside, run, former.appliedTo(run.configuration())));
+            if (isPossible && !run.configuration().simulates()) {
+                planner.onDevice(request(request, setAside, run, run.configuration()));
             }
         }
         List<BatchResult> untrainable = new ArrayList<>();
         Map<Batch.Run, PlannedSimulation> simulations = new LinkedHashMap<>();
         Planning planning = run -> {
-            Request asked = request(request, setAside, run, former.appliedTo(run.configuration()));
+            Request asked = request(request, setAside, run, run.configuration());
             if (asked.configuration().simulates()) {
                 if (isPossible) {
                     simulations.put(run, PlannedSimulation.of(asked, planner.hadoop(), new Problems()));
@@ -75,7 +72,7 @@ public record BatchPlan(
                 return Optional.empty();
             }
             try {
-                Configuration given = started(nights, run.label(), former.appliedTo(run.configuration()), console);
+                Configuration given = started(nights, run.label(), run.configuration(), console);
                 if (isPossible) {
                     return Optional.of(planner.amongOthers(planner.plan(request(request, setAside, run, given))));
                 }
@@ -88,7 +85,25 @@ public record BatchPlan(
             }
             return Optional.empty();
         };
-        return new BatchPlan(batch, each(batch, planning, problems), simulations, untrainable);
+        Map<Batch.Run, PlannedRun> plans = each(batch, planning, problems);
+        warnOfReleases(plans.values(), console);
+        return new BatchPlan(batch, plans, simulations, untrainable);
+    }
+
+    private static void warnOfReleases(Collection<PlannedRun> plans, PrintStream console) throws IOException {
+        Set<String> others = new TreeSet<>();
+        boolean trains = false;
+        for (PlannedRun plan : plans) {
+            trains |= !plan.isDone();
+            if (plan.resumed()) {
+                RecordedRun.otherRelease(plan.existingDirectory().manifest()).ifPresent(others::add);
+            }
+        }
+        if (trains && !others.isEmpty()) {
+            console.println(Notice.warning("This batch was begun with Quorum " + String.join(" and ", others)
+                    + ". Its remaining runs follow the rules of " + RecordedRun.thisRelease()
+                    + ", which may affect their comparison"));
+        }
     }
 
     private static Map<Batch.Run, PlannedRun> each(Batch batch, Planning planning, Problems problems)

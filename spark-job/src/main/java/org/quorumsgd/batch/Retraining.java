@@ -12,9 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorumsgd.config.Batch;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.Keys;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.RunDirectory;
@@ -97,18 +95,11 @@ public final class Retraining {
     ExitCode launch(RunLauncher launcher, PlannedRun plan) throws IOException {
         HeldRun run = nights.held(plan.id());
         Configuration configuration = plan.experiment().configuration();
-        if (labels.contains(plan.id()) && configuration.behaviour().has(BehaviourChange.NIGHTLY_GATE)) {
+        if (labels.contains(plan.id())) {
             run.hold();
         }
         if (!run.isHeld()) {
-            ExitCode end = launcher.launch(plan, Instant.now());
-            if (end == ExitCode.DONE && labels.contains(plan.id())) {
-                launcher.warn(
-                        plan,
-                        List.of("The gate has not checked this model, because it needs " + Keys.BEHAVIOUR.name()
-                                + " 4 or later"));
-            }
-            return end;
+            return launcher.launch(plan, Instant.now());
         }
         LastGoodNames names = new LastGoodNames(nights);
         Optional<RunDirectory> reference = names.reference(plan.id(), configuration, labels);

@@ -31,7 +31,6 @@ import org.quorumsgd.reading.TableFormats;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
-import org.quorumsgd.simulation.PlannedSimulation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -83,7 +82,7 @@ final class TrainCommand implements Callable<Integer> {
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
         String id = runOptions.id(given, start);
         String output = runOptions.output(given);
-        if (data.isEmpty() && given.simulates() && !resumesTraining(hadoop, output, id)) {
+        if (data.isEmpty() && given.simulates()) {
             if (replay != null) {
                 throw InvalidInputException.of(
                         "Invalid " + Replay.OPTION + ": " + replay + " (expected none in a simulation)");
@@ -115,15 +114,6 @@ final class TrainCommand implements Callable<Integer> {
             RunLauncher.announce(run, console);
             return application.train(RunConsole.talking(console), launcher -> launcher.launch(run, start)).code;
         }
-    }
-
-    /** Up to release 0.6, the keys of a simulation did not keep this command from training. */
-    private boolean resumesTraining(org.apache.hadoop.conf.Configuration hadoop, String output, String id)
-            throws IOException {
-        return runOptions.resume()
-                && RunDirectory.exists(hadoop, output, id)
-                && !PlannedSimulation.isOfSimulation(
-                        RunDirectory.open(hadoop, output, id).manifest());
     }
 
     private Optional<DataSource> data() {

@@ -3,13 +3,13 @@ package org.quorumsgd.experiment;
 import java.io.Serializable;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.algorithm.Stepping;
 import org.quorumsgd.algorithm.SynchronousRule;
 import org.quorumsgd.asynchronous.AsynchronousRules;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
@@ -23,7 +23,7 @@ import org.quorumsgd.decentralized.Topology;
 import org.quorumsgd.engine.DeadlineRule;
 import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.ensemble.QuorumRules;
-import org.quorumsgd.run.Manifest;
+import org.quorumsgd.model.RecordedTable;
 import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.schedule.Schedule;
 import org.quorumsgd.selection.SelectionRules;
@@ -48,9 +48,17 @@ public record Experiment(
 
     /** @throws InvalidInputException with every problem of data, model and topology */
     public static Experiment prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
+        return prepare(configuration, hadoop, Optional.empty());
+    }
+
+    /** Does the same for a run that may have recorded how it prepares its table. */
+    public static Experiment prepare(
+            Configuration configuration,
+            org.apache.hadoop.conf.Configuration hadoop,
+            Optional<RecordedTable> recorded) {
         Problems problems = new Problems();
         Topology topology = problems.attempt(() -> Topologies.of(configuration, hadoop));
-        Workload workload = problems.attempt(() -> Workload.prepare(configuration, hadoop));
+        Workload workload = problems.attempt(() -> Workload.prepare(configuration, hadoop, recorded));
         if (workload != null && configuration.selectsByValidation() && !workload.hasValidationData()) {
             problems.invalid(
                     Keys.DATA_VALIDATION_FRACTION.name(),
@@ -60,11 +68,6 @@ public record Experiment(
         problems.throwIfAny();
         Objects.requireNonNull(workload, "workload");
         return new Experiment(workload.configuration(), workload, topology);
-    }
-
-    /** Returns this experiment as the version that wrote a manifest set it up, to resume or replay that run. */
-    public Experiment asRecordedIn(Manifest manifest) {
-        return new Experiment(configuration, workload.asRecordedIn(manifest), topology);
     }
 
     public int agents() {
@@ -100,8 +103,7 @@ public record Experiment(
                         workload.plateauScheduler().map(PlateauScheduler::rule).orElse(null))
                 .delayedBy(new Delay(configuration.value(Keys.EXCHANGE_DELAY), length().plannedSteps(configuration)))
                 .piecewise(configuration.rule().readsAgents()
-                        || (configuration.behaviour().has(BehaviourChange.LEAN_LARGE_MODELS)
-                                && configuration.value(Keys.GROUPS) == 1
+                        || (configuration.value(Keys.GROUPS) == 1
                                 && workload.workers()
                                         .filter(WorkerNeeds::isLarge)
                                         .isPresent()));

@@ -10,7 +10,6 @@ import org.quorumsgd.algorithm.SynchronousRule;
 import org.quorumsgd.compress.Compression;
 import org.quorumsgd.compress.Quantizer;
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.GroupVariant;
 import org.quorumsgd.config.KeptModel;
@@ -58,10 +57,7 @@ final class Rules {
                 configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.ADAMW
                         ? new WeightDecay(configuration.value(Keys.OPTIMISER_WEIGHT_DECAY))
                         : WeightDecay.NONE,
-                new Compression(
-                        quantizer(configuration),
-                        configuration.value(Keys.EXCHANGE_TOP_K),
-                        configuration.behaviour().has(BehaviourChange.TWO_WAY_COMPRESSION)));
+                new Compression(quantizer(configuration), configuration.value(Keys.EXCHANGE_TOP_K)));
     }
 
     private static Quantizer quantizer(Configuration configuration) {

@@ -6,6 +6,8 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -38,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The checkpoints of a run, a directory each: filled under another name, made current by one rename. An object store would copy it for that, so there it
  * is filled under its final name and is complete once it has the checksum of its state. The newest few are kept;
- * one that is damaged, or of another experiment, is passed over by name. The rows of tables stand in {@code rows/}, written once:
+ * one that is damaged, or of another run, is passed over by name. The rows of tables stand in {@code rows/}, written once:
  * each checkpoint names those that it goes with.
  */
 public final class Checkpoints {
@@ -54,7 +56,7 @@ public final class Checkpoints {
 
     private final FileSystem fileSystem;
     private final Path directory;
-    private final String experimentSha256;
+    private final Instant runStart;
     private final int kept;
     /** Name of the one that the run goes on from; empty for none. */
     private String inUse = "";
@@ -65,17 +67,17 @@ public final class Checkpoints {
     private final Fence fence;
     private final AtomicLong progress = new AtomicLong();
 
-    Checkpoints(FileSystem fileSystem, Path directory, String experimentSha256, int kept, Fence fence) {
+    Checkpoints(FileSystem fileSystem, Path directory, Instant runStart, int kept, Fence fence) {
         this.fence = fence;
         this.fileSystem = fileSystem;
         this.directory = directory;
-        this.experimentSha256 = experimentSha256;
+        this.runStart = runStart.truncatedTo(ChronoUnit.MILLIS); // as in a manifest
         this.kept = kept;
     }
 
     /** Returns whether a directory has a complete one. */
     static boolean anyIn(FileSystem fileSystem, Path directory) throws IOException {
-        Checkpoints any = new Checkpoints(fileSystem, directory, "", 1, Fence.NONE);
+        Checkpoints any = new Checkpoints(fileSystem, directory, Instant.EPOCH, 1, Fence.NONE);
         for (Path checkpoint : any.newestFirst()) {
             if (fileSystem.exists(new Path(checkpoint, STATE_SHA256))) {
                 return true;
@@ -173,8 +175,8 @@ public final class Checkpoints {
                     VectorFile.write(
                             fileSystem, new Path(path, vector.getKey()), fence, vector.getValue(), this::progressed));
         }
-        CheckpointState written = StateFormat.write(state, steps, experimentSha256, vectors, rows)
-                .with(SelectionFormat.numbers(selection));
+        CheckpointState written =
+                StateFormat.write(state, steps, runStart, vectors, rows).with(SelectionFormat.numbers(selection));
         byte[] json = written.toJson();
         AtomicFile.write(fileSystem, new Path(path, STATE), fence, out -> out.write(json));
         AtomicFile.write(fileSystem, new Path(path, STATE_SHA256), fence, out -> out.write(checksumLine(json)));
@@ -238,7 +240,7 @@ public final class Checkpoints {
     }
 
     /**
-     * The newest checkpoint of this experiment all of whose files are what they were when it was written.
+     * The newest checkpoint of this run all of whose files are what they were when it was written.
      *
      * @param verifier what it does not confirm is read here, so an executor without access to the files costs no checkpoint
      * @throws InvalidInputException when one or their directory cannot be read, which does not mean that it is damaged
@@ -283,9 +285,9 @@ public final class Checkpoints {
                     + " (expected that in " + STATE_SHA256 + ")");
         }
         CheckpointState state = CheckpointState.fromJson(stateFile.toString(), json);
-        if (!state.experimentSha256().equals(experimentSha256)) {
-            throw InvalidInputException.of("Invalid experiment_sha256 in " + stateFile + ": " + state.experimentSha256()
-                    + " (expected " + experimentSha256 + ", that of this configuration and data)");
+        if (state.runStart() != null && !state.runStart().equals(runStart)) {
+            throw InvalidInputException.of("Invalid run_start in " + stateFile + ": " + state.runStart() + " (expected "
+                    + runStart + ", the start of this run)");
         }
         for (Map.Entry<String, String> entry : state.rows().entrySet()) {
             checkRows(entry.getKey(), entry.getValue(), stateFile);

@@ -1,5 +1,6 @@
 package org.quorumsgd.files;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,11 +43,7 @@ final class LoopStateFormat {
     }
 
     static CheckpointState write(
-            LoopState state,
-            long steps,
-            String experimentSha256,
-            Map<String, String> vectors,
-            Map<String, String> rows) {
+            LoopState state, long steps, Instant runStart, Map<String, String> vectors, Map<String, String> rows) {
         List<CheckpointState.AgentPlateau> plateaus = state.plateaus().stream()
                 .map(each -> new CheckpointState.AgentPlateau(each.reference(), each.stalled(), each.divisions()))
                 .toList();
@@ -63,12 +60,12 @@ final class LoopStateFormat {
                 plateaus,
                 state.judgement().step(),
                 state.judgement().measures(),
-                experimentSha256,
+                runStart,
                 vectors,
                 rows,
                 null,
                 null,
-                rule == null ? CheckpointState.versionFor(pace) : CheckpointState.VERSION,
+                CheckpointState.VERSION,
                 null,
                 pace,
                 rule);

@@ -10,6 +10,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSError;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
@@ -45,6 +47,9 @@ public final class RunDirectory {
 
     /** The reported model as PyTorch names and shapes its arrays. */
     public static final String STATE_DICT = "quorum.safetensors";
+
+    /** Holds what a run that had to begin again has left. */
+    public static final String SET_ASIDE = "set-aside";
 
     static final String MANIFEST = "manifest.json";
     private static final String SUMMARY = "summary.json";
@@ -174,11 +179,11 @@ public final class RunDirectory {
     /**
      * What {@code --resume} needs.
      *
-     * @param experimentSha256 of what decides the bits of a round; checkpoints of another experiment are not used
+     * @param runStart when the run began; checkpoints of another run are not used
      * @param kept newest checkpoints to keep
      */
-    public Checkpoints checkpoints(String experimentSha256, int kept) {
-        return new Checkpoints(fileSystem, file(CHECKPOINTS), experimentSha256, kept, fence);
+    public Checkpoints checkpoints(Instant runStart, int kept) {
+        return new Checkpoints(fileSystem, file(CHECKPOINTS), runStart, kept, fence);
     }
 
     /** A run that has ended drops them last. */
@@ -188,6 +193,20 @@ public final class RunDirectory {
 
     public boolean hasCompleteCheckpoint() throws IOException {
         return Checkpoints.anyIn(fileSystem, file(CHECKPOINTS));
+    }
+
+    /** Moves them into {@link #SET_ASIDE}, with copies of the files that training again would replace. */
+    public void setCheckpointsAside() throws IOException {
+        Path aside = file(SET_ASIDE);
+        for (FileStatus entry : fileSystem.listStatus(path)) {
+            if (entry.isFile() && entry.getPath().getName().matches("manifest\\.json|\\w+\\.csv")) {
+                copy(entry.getPath().getName(), aside);
+            }
+        }
+        checkWriter();
+        if (!fileSystem.rename(file(CHECKPOINTS), new Path(aside, CHECKPOINTS))) {
+            throw new IOException("Could not move " + file(CHECKPOINTS) + " into " + aside);
+        }
     }
 
     /** Deletes all of them, as far as that goes; a finished run needs none. */

@@ -1,5 +1,6 @@
 package org.quorumsgd.files;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -29,13 +30,9 @@ final class StateFormat {
 
     /** @param vectors all of them, those that the agents wrote included, with their hashes */
     static CheckpointState write(
-            TrainingState state,
-            long steps,
-            String experimentSha256,
-            Map<String, String> vectors,
-            Map<String, String> rows) {
+            TrainingState state, long steps, Instant runStart, Map<String, String> vectors, Map<String, String> rows) {
         if (state instanceof LoopState loop) {
-            return LoopStateFormat.write(loop, steps, experimentSha256, vectors, rows);
+            return LoopStateFormat.write(loop, steps, runStart, vectors, rows);
         }
         AsynchronousNumbers withServer = null;
         DecentralizedNumbers without = null;
@@ -59,11 +56,15 @@ final class StateFormat {
                 List.of(),
                 0,
                 List.of(),
-                experimentSha256,
+                runStart,
                 vectors,
                 rows,
                 withServer,
-                without);
+                without,
+                CheckpointState.VERSION,
+                null,
+                null,
+                null);
     }
 
     /** Whether the driver needs a vector to go on; the others agents read themselves. */

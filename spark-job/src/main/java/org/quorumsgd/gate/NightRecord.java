@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.migration.StoredFile;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.SplitRule;
@@ -40,7 +40,7 @@ record NightRecord(
         Fingerprints fingerprints,
         List<Change> accepted) {
     static final String FILE = "gate.json";
-    static final int FORMAT = 2;
+    static final int FORMAT = StoredFile.GATE.newest();
 
     private static final int PERIODS = 32;
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -121,13 +121,8 @@ record NightRecord(
     static NightRecord of(SavedRun run, Optional<EvaluationReport> evaluation) throws IOException {
         JsonNode json =
                 run.directory().has(FILE) ? JSON.readTree(run.directory().read(FILE)) : JSON.missingNode();
-        if (json.isMissingNode() || json.path("format").asInt() == 1) {
+        if (json.isMissingNode() || StoredFile.GATE.migrate(run.directory() + "/" + FILE, json)) {
             return FormerRecord.of(run.firstRun(List.of()), json, evaluation);
-        }
-        if (json.path("format").asInt() != FORMAT) {
-            throw InvalidInputException.of("Invalid format of " + run.directory() + "/" + FILE + ": "
-                    + json.path("format") + " (expected at most " + FORMAT
-                    + "; a later format needs a later version of Quorum)");
         }
         return JSON.treeToValue(json, NightRecord.class);
     }

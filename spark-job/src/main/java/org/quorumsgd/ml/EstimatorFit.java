@@ -8,7 +8,6 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.PredictorParams;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
@@ -72,9 +71,7 @@ final class EstimatorFit {
 
     private boolean savesBackground() {
         Configuration given = table().ofTable();
-        return given.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
-                && given.behaviour().has(BehaviourChange.DERIVED_COLUMNS)
-                && given.value(Keys.DATA_BACKGROUND_ROWS) > 0;
+        return given.value(Keys.MODEL_PRESET) == ModelPreset.TABLE && given.value(Keys.DATA_BACKGROUND_ROWS) > 0;
     }
 
     private void checkLoss() {

@@ -15,7 +15,7 @@ import org.quorumsgd.values.ColumnReading;
 final class FormerSplit {
     private FormerSplit() {}
 
-    static SplitRule of(SavedRun run) {
+    static SplitRule of(RecordedTable run) {
         Configuration configuration = run.configuration();
         return SplitRule.of(
                 SplitBy.FEATURES,
@@ -35,8 +35,8 @@ final class FormerSplit {
     }
 
     /** A preset hashed label, weight and features, and a Python model the columns that it read, in alphabetical order. */
-    private static List<String> hashed(SavedRun run) {
-        Preprocessing preprocessing = run.preparation();
+    private static List<String> hashed(RecordedTable run) {
+        Preprocessing preprocessing = run.preparation().orElse(null);
         if (preprocessing == null) {
             return run.reading().stream()
                     .flatMap(reading -> reading.columns().stream())

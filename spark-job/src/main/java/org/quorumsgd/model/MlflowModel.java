@@ -145,9 +145,7 @@ public final class MlflowModel {
         ModelWriter loader = module(LOADER);
         files.put(CHECK + ".py", module("usable.py"));
         files.put(LOADER, loader);
-        // Scripts may copy the loader by the names that earlier releases gave it.
-        files.put("quorum_serving_" + new ServingSchema(preprocessing, reading).format() + ".py", loader);
-        files.put("quorum_serving_4.py", loader);
+
         files.put(VERSIONED_LOADER + ".py", loader);
         files.putAll(environment(PYTHON, List.of("numpy", "onnxruntime", "pandas>=2")));
         files.put(

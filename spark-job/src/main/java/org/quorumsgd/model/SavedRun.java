@@ -3,19 +3,19 @@ package org.quorumsgd.model;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.config.Setting;
 import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageReading;
@@ -53,7 +53,8 @@ public record SavedRun(
         org.apache.hadoop.conf.Configuration hadoop,
         Configuration configuration,
         ModelCard card,
-        @Nullable Preprocessing preparation) {
+        @Nullable Preprocessing preparation,
+        Set<Quirk> quirks) {
     /** The subdirectory in which a saved Spark ML model keeps its run. */
     public static final String IN_STAGE = "run";
 
@@ -100,18 +101,16 @@ public record SavedRun(
             throw invalid(path, "a run with its " + MANIFEST);
         }
         Manifest manifest = Manifest.fromJson(MANIFEST, bytes(directory, MANIFEST));
-        Configuration configuration = ConfigurationLoader.fromRecord(
-                manifest.configuration(), path + "/" + MANIFEST, manifest.readingSettings(), overrides);
-        Preprocessing preparation = directory.has(Preprocessing.FILE)
-                ? Preprocessing.fromJson(
-                        new String(bytes(directory, Preprocessing.FILE), StandardCharsets.UTF_8),
-                        path + "/" + Preprocessing.FILE)
-                : null;
+        Configuration configuration =
+                ConfigurationLoader.fromRecord(manifest.configuration(), path + "/" + MANIFEST, overrides);
+        Preprocessing preparation = new RecordedTable(directory, configuration, manifest.quirks())
+                .preparation()
+                .orElse(null);
         ModelCard card = card(directory, path, manifest, configuration);
         if (!directory.has(card.file())) {
             throw invalid(path, "its model, " + card.file());
         }
-        return new SavedRun(directory, hadoop, configuration, card, preparation);
+        return new SavedRun(directory, hadoop, configuration, card, preparation, manifest.quirks());
     }
 
     /**
@@ -156,24 +155,18 @@ public record SavedRun(
                 : Optional.empty();
     }
 
+    public RecordedTable table() {
+        return new RecordedTable(directory, configuration, quirks);
+    }
+
     /** Returns what the run has recorded of its rows. */
-    public SeenRows seenRows() throws IOException {
-        return directory.has(SeenRows.FILE)
-                ? SeenRows.fromJson(path(SeenRows.FILE), bytes(directory, SeenRows.FILE))
-                : SeenRows.UNKNOWN;
+    public SeenRows seenRows() {
+        return table().seenRows();
     }
 
     /** Returns how the run's table was read; nothing for images, and for runs of versions that did not record it. */
     public Optional<TableReading> reading() {
-        try {
-            if (!directory.has(TableReading.NAME)) {
-                return Optional.empty();
-            }
-            String json = new String(bytes(directory, TableReading.NAME), StandardCharsets.UTF_8);
-            return Optional.of(TableReading.fromJson(json, directory.path() + "/" + TableReading.NAME));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return table().reading();
     }
 
     /** Returns the features that had no value in training. They were read as text, for want of a better guess. */
@@ -185,22 +178,9 @@ public record SavedRun(
                 .toList();
     }
 
-    /** Returns the run's split, or nothing for images that no column has split. */
+    /** Returns the split that a warm start inherits, or nothing for images that no column has split. */
     public Optional<SplitRule> split() {
-        return savedSplit().map(rule -> FormerSplit.asDrawn(rule, configuration));
-    }
-
-    private Optional<SplitRule> savedSplit() {
-        try {
-            if (directory.has(SplitRule.FILE)) {
-                return Optional.of(SplitRule.fromJson(path(SplitRule.FILE), bytes(directory, SplitRule.FILE)));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return Optional.of(configuration)
-                .filter(settings -> settings.value(Keys.DATA_FORMAT) == DataFormat.TABLE)
-                .map(settings -> FormerSplit.of(this));
+        return table().split().map(rule -> FormerSplit.asDrawn(rule, configuration));
     }
 
     private static ModelCard card(
@@ -240,7 +220,7 @@ public record SavedRun(
         Configuration running = ConfigurationLoader.from(
                 Setting.allOf(configuration),
                 List.of(Setting.of(Keys.MODEL_BATCH_NORM_EVALUATION, BatchNormEvaluation.RUNNING)));
-        return new SavedRun(directory, hadoop, running, card, preparation);
+        return new SavedRun(directory, hadoop, running, card, preparation, quirks);
     }
 
     /** Returns the model in a form that can be sent to executors. */

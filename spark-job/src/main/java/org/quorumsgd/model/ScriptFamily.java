@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Model;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
@@ -55,11 +54,7 @@ final class ScriptFamily implements ModelFamily {
                         + " looks up embeddings, but its inputs are standardized; if they are ids, set "
                         + Keys.DATA_STANDARDIZE.name() + " = false")
                 : List.of();
-        return new Planned(path, placed(network, configuration), warnings);
-    }
-
-    private static ScriptNetwork placed(ScriptNetwork network, Configuration configuration) {
-        return configuration.behaviour().has(BehaviourChange.LIBTORCH_ON_GPUS) ? network.onGpu() : network;
+        return new Planned(path, network.onGpu(), warnings);
     }
 
     @Override
@@ -67,7 +62,7 @@ final class ScriptFamily implements ModelFamily {
         ScriptNetwork script = ScriptFile.read(
                 run.path(run.card().file()), run.hadoop(), run.denseInput(), loss.outputs(), TRIAL_BATCH, 0);
         AgentState saved = script.start(0);
-        return new Loaded(placed(script, run.configuration()), new Model(saved.position(), saved.statistics()));
+        return new Loaded(script.onGpu(), new Model(saved.position(), saved.statistics()));
     }
 
     private record Planned(String path, ScriptNetwork network, List<String> warnings) implements PlannedModel {

@@ -3,8 +3,6 @@ package org.quorumsgd.plan;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.quorumsgd.config.AutomaticSettings;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.TableSize;
@@ -36,18 +34,15 @@ public record ChosenAgents(int count, String reason) {
     record Table(long trainingRows, long parameters, double vocabularyBytes) {}
 
     /** @param groups those that the user has stated */
-    static ChosenAgents forTable(
-            AutomaticSettings rules, ClusterFacts facts, Processor processor, Table table, Optional<Integer> groups) {
-        ClusterSize cluster = rules.has(BehaviourChange.USABLE_RESOURCES)
-                ? facts.planned().usedBy(processor).besideVocabularies(table.vocabularyBytes)
-                : facts.now();
+    static ChosenAgents forTable(ClusterFacts facts, Processor processor, Table table, Optional<Integer> groups) {
+        ClusterSize cluster = facts.planned().usedBy(processor).besideVocabularies(table.vocabularyBytes);
         return groups.map(count -> of(cluster, table.trainingRows, table.parameters, count))
                 .orElseGet(() -> of(cluster, table.trainingRows, table.parameters));
     }
 
     /** Chooses one agent for each core of a machine, or for each executor of a cluster, unless the data set is small. */
-    static ChosenAgents forImages(AutomaticSettings rules, ClusterFacts cluster, int images) {
-        int grown = rules.has(BehaviourChange.USABLE_RESOURCES) && cluster.isDynamic()
+    static ChosenAgents forImages(ClusterFacts cluster, int images) {
+        int grown = cluster.isDynamic()
                 ? Math.min(
                         Math.min(MOST_REQUESTED, images / IMAGES_PER_AGENT),
                         cluster.planned().executors())

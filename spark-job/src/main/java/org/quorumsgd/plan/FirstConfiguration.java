@@ -8,8 +8,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
-import org.quorumsgd.config.AutomaticSettings;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
@@ -75,9 +73,9 @@ public record FirstConfiguration(Draft draft, String hints, List<String> remarks
     private static FirstConfiguration ofImages(
             DataSource data, List<Setting> stated, ImageSurvey survey, Processor processor) {
         Configuration own = ConfigurationLoader.partial(stated);
-        AutomaticSettings rules = own.automatic().ofCommands();
+
         ClusterFacts cluster = ClusterFacts.of(new SparkConf(), List.of());
-        ImageRecipe recipe = ImageRecipe.of(survey, cluster, rules, processor);
+        ImageRecipe recipe = ImageRecipe.of(survey, cluster, processor);
         String column = survey.imageColumn();
         List<Setting> source =
                 new ArrayList<>(List.of(Setting.of(Keys.NAME, survey.dataSet().name(), recipe.summary() + USAGE)));
@@ -85,8 +83,7 @@ public record FirstConfiguration(Draft draft, String hints, List<String> remarks
         if (!column.equals(Keys.DATA_IMAGE_COLUMN.defaultValue())) {
             source.add(Setting.of(Keys.DATA_IMAGE_COLUMN, column));
         }
-        List<Setting> choices =
-                recipe.choices(rules.has(BehaviourChange.ALIKE_ENTRY_POINTS) ? own : Configuration.defaults(), rules);
+        List<Setting> choices = recipe.choices(own);
         return new FirstConfiguration(
                 new Draft(source, choices, stated),
                 "",
@@ -95,19 +92,16 @@ public record FirstConfiguration(Draft draft, String hints, List<String> remarks
                 Optional.of(recipe));
     }
 
-    /** Earlier behaviours estimate the table's size. So does a table that cannot be trained as it is, whose file the user may still correct. */
+    /** Estimates the size of a table that cannot be trained as it is, because the user may still correct its file. */
     private static Optional<ChosenAgents> agents(
             Planner planner, Draft draft, FirstLook look, Supplier<ClusterFacts> cluster, Processor processor) {
-        AutomaticSettings rules = draft.own().automatic().ofCommands();
-        long rows = Math.round(look.rows() * (1 - TEST_FRACTION) * (1 - TableChoices.validationFraction(look.rows())));
-        Optional<ChosenAgents> estimated = Optional.of(ChosenAgents.forTable(
-                rules, cluster.get(), processor, new ChosenAgents.Table(rows, look.parameters(), 0), Optional.empty()));
         try {
-            return rules.has(BehaviourChange.ALIKE_ENTRY_POINTS)
-                    ? planner.agents(draft, cluster, processor)
-                    : estimated;
+            return planner.agents(draft, cluster, processor);
         } catch (InvalidInputException e) {
-            return estimated;
+            long rows =
+                    Math.round(look.rows() * (1 - TEST_FRACTION) * (1 - TableChoices.validationFraction(look.rows())));
+            return Optional.of(ChosenAgents.forTable(
+                    cluster.get(), processor, new ChosenAgents.Table(rows, look.parameters(), 0), Optional.empty()));
         }
     }
 

@@ -10,10 +10,8 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.Utils;
 import org.quorumsgd.agent.Place;
 import org.quorumsgd.config.Backend;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.engine.AssignedGpu;
 import org.quorumsgd.model.ModelFamily;
@@ -35,7 +33,6 @@ record GpuProbe(Supplier<JavaSparkContext> context, IntSupplier executors) {
         return List.of(
                 configuration.value(Keys.PROBLEM),
                 configuration.computesInJava(),
-                isEarlierScript(configuration),
                 configuration.value(Keys.MODEL_BACKEND),
                 configuration.value(Keys.MODEL_PYTHON).isPresent(),
                 configuration.value(Keys.PYTHON_DEVICE));
@@ -56,17 +53,9 @@ record GpuProbe(Supplier<JavaSparkContext> context, IntSupplier executors) {
                     ? everywhere("python.device is " + device + "; set it to cuda")
                     : Optional.empty();
         }
-        if (isEarlierScript(configuration)) {
-            return everywhere("TorchScripts use GPUs from behaviour = 4 on");
-        }
+
         ModelFamily.of(configuration).requireBackend(configuration);
         return inJob(() -> ask(configuration.value(Keys.MODEL_BACKEND)));
-    }
-
-    private static boolean isEarlierScript(Configuration configuration) {
-        return configuration.value(Keys.MODEL_PRESET) == ModelPreset.FILE
-                && configuration.value(Keys.MODEL_BACKEND) == Backend.TORCH
-                && !configuration.behaviour().has(BehaviourChange.LIBTORCH_ON_GPUS);
     }
 
     private static Optional<CpuFallback> everywhere(String cause) {

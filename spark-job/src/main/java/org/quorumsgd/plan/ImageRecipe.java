@@ -7,8 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.commons.math3.util.Precision;
-import org.quorumsgd.config.AutomaticSettings;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.KeptModel;
@@ -59,11 +57,10 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
             "learning-rate.(warm-up|schedule|over)", List.of(Keys.LEARNING_RATE_SCHEDULE, Keys.ROUNDS),
             "coupling", List.of(Keys.ALGORITHM, Keys.CLOCK, Keys.OPTIMISER_NAME, Keys.LEARNING_RATE_INITIAL));
 
-    static ImageRecipe of(ImageSurvey survey, ClusterFacts cluster, AutomaticSettings rules, Processor processor) {
+    static ImageRecipe of(ImageSurvey survey, ClusterFacts cluster, Processor processor) {
         ChosenAgents agents =
-                ChosenAgents.forImages(rules, cluster, survey.dataSet().train().size());
-        boolean hasGpus = rules.has(BehaviourChange.USABLE_RESOURCES)
-                && cluster.now().usedBy(processor).hasGpus();
+                ChosenAgents.forImages(cluster, survey.dataSet().train().size());
+        boolean hasGpus = cluster.now().usedBy(processor).hasGpus();
         return (hasGpus ? IntStream.of(128, 64) : IntStream.of(64))
                 .mapToObj(side -> new ImageRecipe(survey, shape(survey, side), agents, hasGpus))
                 .filter(recipe -> recipe.affordableEpochs() >= ENOUGH_EPOCHS)
@@ -173,8 +170,8 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
     }
 
     /** Returns the settings that go with the stated ones. Without {@link LongRounds}, QSGD pulls half of the way at the highest rate. */
-    List<Setting> choices(Configuration stated, AutomaticSettings rules) {
-        boolean hasLongRounds = LongRounds.applies(stated, rules);
+    List<Setting> choices(Configuration stated) {
+        boolean hasLongRounds = LongRounds.applies(stated);
         List<Setting> training = new ArrayList<>(training(hasLongRounds ? Math.min(0.1, jointRate()) : jointRate()));
         if (!hasLongRounds) {
             training.add(Setting.of(
@@ -190,9 +187,7 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
                                 && rule.getValue().stream()
                                         .filter(key -> !(keepsOptimiser && key.equals(Keys.ALGORITHM)))
                                         .anyMatch(stated::states)));
-        if (stated.states(Keys.DATA_VALIDATION_FRACTION)
-                && (!rules.has(BehaviourChange.ALIKE_ENTRY_POINTS)
-                        || stated.value(Keys.DATA_VALIDATION_FRACTION) == 0)) {
+        if (stated.states(Keys.DATA_VALIDATION_FRACTION) && stated.value(Keys.DATA_VALIDATION_FRACTION) == 0) {
             training.removeIf(choice -> choice.key().equals(Keys.SELECTION_KEEP));
         }
         training.addAll(data());

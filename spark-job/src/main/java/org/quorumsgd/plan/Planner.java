@@ -14,8 +14,6 @@ import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.quorumsgd.config.AutomaticSettings;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
@@ -31,6 +29,7 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnbegunRun;
+import org.quorumsgd.model.RecordedTable;
 import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.preflight.GpuRequest;
 import org.quorumsgd.reading.TaskErrors;
@@ -39,11 +38,13 @@ import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.resources.Processor;
 import org.quorumsgd.resources.SparkSettings;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.workload.Workload;
 
 /**
  * Turns a request and the facts about data and cluster into a plan. It chooses in this order: the device, a draft from a look at the data, the
- * agents, what an earlier run has fixed, the settings that follow from the data's statistics, and the placement. It writes nothing.
+ * agents, the settings that follow from the data's statistics, and the placement. A run that has begun gets what it has
+ * recorded instead, and only its placement is chosen again. It writes nothing.
  */
 public final class Planner {
     private static final Set<Key<?>> READING_OF_IMAGES = Set.of(
@@ -142,15 +143,15 @@ public final class Planner {
         ImageSurvey survey = ImageSurvey.of(DataSettings.of(data.configuration()), HadoopFiles.of(hadoop));
         ClusterFacts cluster = ClusterFacts.of(conf, List.of());
         noteAssumption(fit, cluster);
-        AutomaticSettings rules = fit.own().automatic();
+
         List<Setting> choices = new ArrayList<>(data.choices());
-        choices.addAll(ImageRecipe.of(survey, cluster, rules, processor(fit.ofImages()))
-                .choices(fit.own(), rules));
+        choices.addAll(
+                ImageRecipe.of(survey, cluster, processor(fit.ofImages())).choices(fit.own()));
         return new Draft(List.of(), choices, fit.with(source).stated());
     }
 
     private void noteAssumption(FitRequest fit, ClusterFacts cluster) {
-        if (!fit.own().states(Keys.AGENTS) && fit.own().behaviour().has(BehaviourChange.USABLE_RESOURCES)) {
+        if (!fit.own().states(Keys.AGENTS)) {
             cluster.assumption().ifPresent(notes);
         }
     }
@@ -158,14 +159,12 @@ public final class Planner {
     /** Chooses the agents from a table's statistics, unless the user states them, or something that was meant for their default number. */
     Optional<ChosenAgents> agents(Draft draft, Supplier<ClusterFacts> cluster, Processor processor) {
         Configuration given = draft.configuration();
-        if (draft.own().states(Keys.AGENTS)
-                || !given.behaviour().has(BehaviourChange.CHOSEN_AGENTS)
-                || !given.chosenKeys().contains(Keys.ALGORITHM)) {
+        if (draft.own().states(Keys.AGENTS) || !given.chosenKeys().contains(Keys.ALGORITHM)) {
+
             return Optional.empty();
         }
         Workload table = Workload.prepare(given, hadoop); // the run reuses its statistics pass
         ChosenAgents agents = ChosenAgents.forTable(
-                given.automatic(),
                 cluster.get(), // executors may have started meanwhile
                 processor,
                 new ChosenAgents.Table(table.examplesPerEpoch(), table.parameters(), table.vocabularyBytes()),
@@ -240,7 +239,10 @@ public final class Planner {
         PlannedRun.Start start = before.isPresent()
                 ? PlannedRun.Start.RESUMED
                 : request.resumes() ? PlannedRun.Start.AGAIN : PlannedRun.Start.NEW;
-        Experiment prepared = problems.attempt(() -> Experiment.prepare(effective, hadoop));
+        Optional<RecordedTable> table = before.isPresent() && problems.isEmpty()
+                ? RecordedRun.table(RunDirectory.open(hadoop, request.output(), request.id()))
+                : Optional.empty();
+        Experiment prepared = problems.attempt(() -> Experiment.prepare(effective, hadoop, table));
         if (prepared != null) {
             planned(request, prepared, start, replay).checkGranted(problems);
             if (before.isEmpty()) {
@@ -252,12 +254,18 @@ public final class Planner {
         if (replay.isPresent()) {
             int stop = given.value(Keys.STOP_AFTER_ROUND).orElse(Integer.MAX_VALUE);
             replay.get().checkLength(Math.min(experiment.plannedRounds(), stop), problems);
-            experiment = experiment.asRecordedIn(replay.get().manifest());
+            experiment.workload().checkVersions(replay.get().manifest());
         }
         if (before.isPresent()) {
             RecordedRun.checkReplay(before.get().replays(), replay, problems);
             RecordedRun.checkLength(before.get(), experiment, problems);
-            experiment = experiment.asRecordedIn(before.get());
+            experiment.workload().checkVersions(before.get());
+            RecordedData data = new RecordedData(before.get(), RecordedRun.SAME);
+            if (problems.isEmpty()
+                    && before.get().status() != RunStatus.DONE
+                    && data.needsNoLoading(experiment.workload())) {
+                data.require(experiment.workload().tableSha256());
+            }
             experiment.workload().checkFunctions(RunDirectory.open(hadoop, request.output(), request.id()));
         }
         problems.throwIfAny();

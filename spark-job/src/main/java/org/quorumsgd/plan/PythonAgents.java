@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LongRounds;
@@ -30,10 +29,9 @@ public final class PythonAgents {
 
     /** A gain, a list of rates and a coupling that is not completed are meant for one number of agents. */
     static boolean areOpen(Configuration given) {
-        return given.behaviour().has(BehaviourChange.MANY_AGENTS)
-                && Stream.of(Keys.AGENTS, Keys.COUPLING_GAIN, Keys.LEARNING_RATE_MULTIPLIERS)
+        return Stream.of(Keys.AGENTS, Keys.COUPLING_GAIN, Keys.LEARNING_RATE_MULTIPLIERS)
                         .noneMatch(given::states)
-                && LongRounds.applies(given, given.automatic());
+                && LongRounds.applies(given);
     }
 
     /** @param gpus those that Spark grants an executor */

@@ -1,28 +1,28 @@
 package org.quorumsgd.plan;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.PythonArguments;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.config.Secrets;
-import org.quorumsgd.config.Setting;
-import org.quorumsgd.config.Shuffle;
+import org.quorumsgd.driver.Versions;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.FinalModelFiles;
+import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.model.RecordedTable;
+import org.quorumsgd.report.RunFiles;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
@@ -43,44 +43,52 @@ public final class RecordedRun {
     public static boolean isComplete(org.apache.hadoop.conf.Configuration hadoop, String output, String id)
             throws IOException {
         RunDirectory run = RunDirectory.open(hadoop, output, id);
-        return run.manifest().status() == RunStatus.DONE
-                && !lacksFinalTraining(hadoop, run)
-                && !new HeldRun(run).isHeld();
+        return run.manifest().status() == RunStatus.DONE && !lacksFinalTraining(run) && !new HeldRun(run).isHeld();
     }
 
-    public static boolean lacksFinalTraining(org.apache.hadoop.conf.Configuration hadoop, RunDirectory done)
-            throws IOException {
-        Configuration recorded = configuration(done.manifest());
-        return recorded.value(Keys.SELECTION_REFIT)
-                && !(recorded.behaviour().has(BehaviourChange.ONE_DELIVERED_MODEL)
-                        ? FinalModelFiles.areDelivered(done.files())
-                        : isDone(hadoop, done, DeliveredModel.FINAL));
+    public static boolean lacksFinalTraining(RunDirectory done) throws IOException {
+        Manifest manifest = done.manifest();
+        return configuration(manifest).value(Keys.SELECTION_REFIT)
+                && !FinalModelFiles.areDelivered(done.files())
+                && !(manifest.quirks().contains(Quirk.FINAL_MODEL_APART) && isDone(done, DeliveredModel.FINAL));
     }
 
     /** Returns whether a run inside another is done. */
-    public static boolean isDone(org.apache.hadoop.conf.Configuration hadoop, RunDirectory outer, String name)
-            throws IOException {
-        String path = outer.path().toString();
-        return RunDirectory.exists(hadoop, path, name)
-                && RunDirectory.open(hadoop, path, name).manifest().status() == RunStatus.DONE;
+    public static boolean isDone(RunDirectory outer, String name) throws IOException {
+        String file = name + "/" + RunFiles.MANIFEST;
+        return outer.files().has(file)
+                && Manifest.fromJson(file, outer.files().read(file)).status() == RunStatus.DONE;
     }
 
-    /** @throws InvalidInputException when a data file is not what it was in the run of the manifest */
-    public static void checkData(Manifest manifest, Map<String, String> dataSha256, String same) {
-        Problems problems = new Problems();
-        dataSha256.forEach((file, is) -> {
-            String was = manifest.dataSha256().get(Secrets.masked(file));
-            if (!is.equals(was)) {
-                problems.invalid("SHA-256 of " + file, is, was + ", " + same);
-            }
-        });
-        problems.throwIfAny();
+    /** Returns the release that began a run, unless it is this one. */
+    public static Optional<String> otherRelease(Manifest manifest) {
+        return Optional.ofNullable(manifest.begunWith())
+                .or(() -> Optional.of(manifest.release()).filter(release -> !release.equals(thisRelease())));
     }
 
-    /** Adds a problem for each key whose value would give another result than the run had. */
+    public static String thisRelease() {
+        return Manifest.release(Versions.quorum(), Versions.commit());
+    }
+
+    /** Returns what a run has decided about its table, if it has come so far. A final training has moved these files. */
+    public static Optional<RecordedTable> table(RunDirectory run) throws IOException {
+        Manifest manifest = run.manifest();
+        HadoopDirectory first = run.files().subdirectory(DeliveredModel.FIRST);
+        RecordedTable files = new RecordedTable(
+                first.has(RunFiles.MANIFEST) ? first : run.files(), configuration(manifest), manifest.quirks());
+        return files.exist() ? Optional.of(files) : Optional.empty();
+    }
+
+    /**
+     * Adds a problem for each stated key whose value would give another result than the run had. A finished run of this release must not pass
+     * for one without a setting that it had, so there the defaults are compared too.
+     */
     public static void check(Manifest manifest, Configuration given, String same, Problems problems) {
         Configuration before = configuration(manifest);
-        Configuration configuration = given.withBehaviour(before.behaviour()).withChoicesOf(before);
+        Configuration configuration =
+                manifest.status() == RunStatus.DONE && otherRelease(manifest).isEmpty()
+                        ? given.withChoicesOf(before)
+                        : given.resuming(before);
         Set<Key<?>> keys = new LinkedHashSet<>(before.keys());
         keys.addAll(configuration.keys());
         for (Key<?> key : keys) {
@@ -104,23 +112,14 @@ public final class RecordedRun {
                 .toString();
     }
 
-    /** Returns the configuration with the behaviour version, the table preset's choices, the order of rows and the way of reading that the run started with; earlier versions always stored that order. */
-    static Configuration asBegun(Manifest manifest, Configuration given) {
-        Configuration before = configuration(manifest);
-        Configuration configuration = given.withBehaviour(manifest.behaviour()).withChoicesOf(before);
-        List<Setting> kept = new ArrayList<>(manifest.readingSettings());
-        if (configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE) {
-            kept.add(Setting.of(
-                    Keys.SHUFFLE, before.states(Keys.SHUFFLE) ? before.value(Keys.SHUFFLE) : Shuffle.STORED));
-        }
-        kept.removeIf(setting -> setting.holdsIn(configuration));
-        return kept.isEmpty() ? configuration : ConfigurationLoader.from(Setting.allOf(configuration), kept);
+    /** Returns the configuration with which a run goes on. Nothing in it is chosen anew. */
+    public static Configuration asBegun(Manifest manifest, Configuration given) {
+        return given.resuming(configuration(manifest));
     }
 
     /** What the run of the manifest was begun with. */
     public static Configuration configuration(Manifest manifest) {
-        return ConfigurationLoader.fromRecord(manifest.configuration(), "manifest.json", List.of(), List.of())
-                .withBehaviour(manifest.behaviour());
+        return ConfigurationLoader.fromRecord(manifest.configuration(), "manifest.json", List.of());
     }
 
     /** A run that has come to its end has dropped its checkpoints: nothing is left to go on from. */

@@ -3,7 +3,6 @@ package org.quorumsgd.plan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.asynchronous.RecordedOrder;
@@ -17,6 +16,8 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.OrderTable;
 import org.quorumsgd.run.Row;
+import org.quorumsgd.workload.LoadedWorkload;
+import org.quorumsgd.workload.Workload;
 
 /**
  * An earlier run on a real clock whose order of commits is repeated.
@@ -85,7 +86,7 @@ public record Replay(String run, Manifest manifest, RecordedOrder order) {
     }
 
     /** @throws InvalidInputException when a data file is not what it was in the run to replay */
-    public void checkData(Map<String, String> dataSha256) {
-        RecordedRun.checkData(manifest, dataSha256, "as in the run to replay");
+    public void checkData(Workload workload, LoadedWorkload loaded) {
+        new RecordedData(manifest, "as in the run to replay").require(workload, loaded);
     }
 }

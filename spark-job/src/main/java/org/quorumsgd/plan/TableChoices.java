@@ -3,7 +3,6 @@ package org.quorumsgd.plan;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorumsgd.config.Backend;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.KeptModel;
@@ -46,9 +45,7 @@ final class TableChoices {
     /** Returns up to which number the rows decide anything. */
     static int rowsToCount(FitRequest fit) {
         Configuration stated = fit.own();
-        return stated.behaviour().has(BehaviourChange.ALIKE_ENTRY_POINTS)
-                        && !stated.states(Keys.DATA_VALIDATION_FRACTION)
-                        && !stated.states(Keys.DATA_SPLIT_COLUMN)
+        return !stated.states(Keys.DATA_VALIDATION_FRACTION) && !stated.states(Keys.DATA_SPLIT_COLUMN)
                 ? LARGE
                 : FEWEST_TO_SPLIT;
     }
@@ -69,7 +66,7 @@ final class TableChoices {
         }
         if (isTiny || !usesPreset(stated) || stated.states(Keys.DATA_SPLIT_COLUMN)) {
             choices.add(Setting.of(Keys.DATA_VALIDATION_FRACTION, 0.0, "No rows are drawn for validation."));
-        } else if (stated.behaviour().has(BehaviourChange.ALIKE_ENTRY_POINTS)) {
+        } else {
             choices.add(validation(rows));
         }
         return new Draft(List.of(FORMAT), choices, fit.stated()).loadable();

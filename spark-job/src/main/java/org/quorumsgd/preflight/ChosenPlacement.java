@@ -7,7 +7,6 @@ import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
 import org.quorumsgd.config.AgentPlacement;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
@@ -115,7 +114,6 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
             return SHARING_SLOTS;
         }
         return place == Place.TASKS
-                        && experiment.configuration().behaviour().has(BehaviourChange.SHARDED_IMAGES)
                         && experiment.configuration().value(Keys.PROBLEM) == ProblemName.IMAGES
                         && allowsShards(experiment.configuration(), conf)
                 ? fasterShards(experiment, conf)
@@ -126,12 +124,9 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
 
     private static boolean allowsShards(Configuration configuration, SparkConf conf) {
         return configuration.value(Keys.PLACEMENT) == AgentPlacement.AUTO
-                && configuration.behaviour().has(BehaviourChange.SHARDS_FOR_SPEED)
                 && obstacleToShards(configuration).isEmpty()
                 && !conf.get("spark.master", "local[*]").startsWith("local[")
-                && !conf.getBoolean("spark.dynamicAllocation.enabled", false)
-                && (GrantedCompute.of(conf).gpus() == 0
-                        || configuration.behaviour().has(BehaviourChange.SHARDED_LARGE_MODELS));
+                && !conf.getBoolean("spark.dynamicAllocation.enabled", false);
     }
 
     private static ChosenPlacement byMemory(Experiment experiment, SparkConf conf) {
@@ -147,7 +142,6 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
             return new ChosenPlacement(Place.SHARDS, "no heap then holds the parameters of a PyTorch model", true);
         }
         if (configuration.value(Keys.PLACEMENT) == AgentPlacement.AUTO
-                && configuration.behaviour().has(BehaviourChange.PLANNED_GPUS)
                 && obstacleToShards(configuration).isEmpty()
                 && experiment
                         .workload()

@@ -10,7 +10,6 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Algorithm;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DeadlineAction;
@@ -106,9 +105,7 @@ public record MemoryPreflight(
 
     /** Agents that Spark cannot cache would repeat their rounds since the last cut of the lineage, in every round. */
     private MemoryPreflight caching(Experiment experiment, SparkConf conf) {
-        if (granted.local()
-                || experiment.isAsynchronous()
-                || !experiment.configuration().behaviour().has(BehaviourChange.SHARDED_LARGE_MODELS)) {
+        if (granted.local() || experiment.isAsynchronous()) {
             return this;
         }
         double states = (granted.agents() * 2 + CACHED_STATES - 2) * experiment.stateBytes();

@@ -13,7 +13,6 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Split;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
@@ -50,8 +49,7 @@ public record Delivery(PythonProblem problem, long step, boolean isDeterministic
      */
     public List<Notice> complete(JavaSparkContext context, RunDirectory directory, EvaluationSums reported)
             throws IOException {
-        boolean compares =
-                problem.configuration().behaviour().has(BehaviourChange.PYTHON_VERIFICATION) && reported.count() > 0;
+        boolean compares = reported.count() > 0;
         if (!compares && !problem.settles() && !problem.trial().findings().hasMetrics()) {
             return List.of();
         }

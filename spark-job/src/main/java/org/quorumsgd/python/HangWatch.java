@@ -7,7 +7,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.spark.SparkEnv;
 import org.quorumsgd.agent.LostObjectiveException;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.Supervisor;
@@ -30,7 +29,7 @@ final class HangWatch implements AutoCloseable {
 
     private final WorkerProcess process;
     private final double floorSeconds;
-    private final boolean givesUp;
+
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** @param hung is told before the worker is killed */
@@ -43,7 +42,7 @@ final class HangWatch implements AutoCloseable {
         this.floorSeconds = configuration.value(Keys.DEADLINE_FLOOR_SECONDS);
         this.lookSeconds =
                 Math.min(LONGEST_LOOK_SECONDS, Math.max(SHORTEST_LOOK_SECONDS, floorSeconds / LOOKS_PER_FLOOR));
-        this.givesUp = configuration.behaviour().has(BehaviourChange.HUNG_WORKERS);
+
         Thread thread = new Thread(() -> watch(isAwaited, hung), "quorum-python-watch");
         thread.setDaemon(true);
         thread.start();
@@ -69,7 +68,7 @@ final class HangWatch implements AutoCloseable {
             String stall = 2 * looks * lookSeconds >= floor ? process.stall() : "";
             int doublings = supervisor.doublings();
             double limit = floor * (RoundDeadline.LONG * (1 << doublings));
-            if (givesUp && looks * lookSeconds >= limit) {
+            if (looks * lookSeconds >= limit) {
                 supervisor.doubleUpTo(doublings + 1);
                 hung.accept(new Hang(String.format(
                         Locale.ROOT,

@@ -19,7 +19,6 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.apache.spark.SparkFiles;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.disk.TemporaryFile;
@@ -95,9 +94,7 @@ public record Interpreter(
     }
 
     private static String determinism(Configuration configuration) {
-        if (!configuration.behaviour().has(BehaviourChange.PYTHON_VERIFICATION)) {
-            return "warn";
-        }
+
         if (!configuration.value(Keys.PYTHON_REPRODUCIBLE)) {
             return "off";
         }

@@ -131,7 +131,6 @@ public record Trial(
                                 Keys.PYTHON_THREADS,
                                 Keys.PYTHON_DEVICE,
                                 Keys.PYTHON_REPRODUCIBLE,
-                                Keys.BEHAVIOUR,
                                 Keys.SEED,
                                 Keys.BATCH_SIZE,
                                 Keys.BATCH_SIZES)
@@ -170,7 +169,7 @@ public record Trial(
             ModelSize.Admission admission) {
         byte[] sample = table.sample();
         StructType schema = table.schema();
-        PythonCode.Run run = new PythonCode.Run(configuration.behaviour().number(), table.shapes(), null);
+        PythonCode.Run run = new PythonCode.Run(7, table.shapes(), null);
         Open open = Open.of(configuration);
         UUID id = UUID.randomUUID();
         List<Integer> groups = Stream.generate(context.sc()::newRddId)

@@ -13,7 +13,6 @@ import org.quorumsgd.agent.Leaving;
 import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.StepSums;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.disk.FileVector;
@@ -33,7 +32,7 @@ final class WorkerResidence implements Residence {
     private final boolean ownOptimiser;
     private final OptimiserTraits traits;
     private final boolean hasNotes;
-    private final boolean spares;
+
     private final boolean couplesMomentum;
     private final boolean hasMomentum;
     private final AtomicLong numbers = new AtomicLong();
@@ -59,7 +58,7 @@ final class WorkerResidence implements Residence {
         this.traits = findings.traits();
         this.hasNotes = findings.hasNotes() || findings.deviceMemory() != null; // A GPU may refuse an operator.
         this.isTimed = findings.layout().dimension() >= LongRounds.LARGE;
-        this.spares = !ownOptimiser && configuration.behaviour().has(BehaviourChange.PYTHON_UNUSED_PARAMETERS);
+
         this.worker = worker;
         this.ownOptimiser = ownOptimiser;
     }
@@ -215,7 +214,7 @@ final class WorkerResidence implements Residence {
     /** As in {@code torch.optim}, a parameter that the loss has not used keeps its values and its memory. */
     @Override
     public void update(Vector gradient, List<Vector> updated, Runnable update) {
-        if (!spares) {
+        if (ownOptimiser) {
             update.run();
             return;
         }

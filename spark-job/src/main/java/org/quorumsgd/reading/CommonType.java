@@ -22,9 +22,8 @@ import org.apache.spark.sql.types.IntegralType;
 import org.apache.spark.sql.types.MapType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.values.ColumnType;
 
 /** Finds the type that holds a column's values in all files. The same rules apply inside structs, lists and maps. */
@@ -43,9 +42,9 @@ final class CommonType {
     private boolean hasMadeTexts;
 
     /** @param path of the table, for messages */
-    CommonType(String path, Behaviour behaviour) {
+    CommonType(String path, Set<Quirk> quirks) {
         this.path = path;
-        keepsDigits = behaviour.has(BehaviourChange.EXACT_WHOLE_NUMBERS);
+        keepsDigits = !quirks.contains(Quirk.ROUNDED_WHOLE_NUMBERS);
     }
 
     /** Returns a line for each column or field that has become text, or has lost digits. */

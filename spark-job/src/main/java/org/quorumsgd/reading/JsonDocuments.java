@@ -12,8 +12,8 @@ import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.io.compress.CompressionCodec;
 import org.apache.hadoop.io.compress.CompressionCodecFactory;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.data.text.ReaderOptions;
 
@@ -38,17 +38,17 @@ final class JsonDocuments {
      */
     static boolean areCollections(ReadRequest request, SourceFiles files) {
         ReaderOptions options = request.options();
-        boolean isFormer = !request.behaviour().has(BehaviourChange.GEOJSON_IN_ONE_LINE);
+        boolean isOneRow = request.quirks().contains(Quirk.GEOJSON_AS_ONE_ROW);
         boolean isStated = options.get("multiLine").isPresent()
                 || options.get("lineSep").isPresent()
                 || options.get("mode")
                         .filter(mode -> !mode.equalsIgnoreCase("FAILFAST"))
                         .isPresent();
-        if (isFormer && isStated) {
+        if (isOneRow && isStated) {
             return false;
         }
         List<Start> starts = files.inspect(request.session(), JsonDocuments::start);
-        if (starts.contains(Start.COLLECTION_IN_LINES) || (!isFormer && starts.contains(Start.COLLECTION_IN_A_LINE))) {
+        if (starts.contains(Start.COLLECTION_IN_LINES) || (!isOneRow && starts.contains(Start.COLLECTION_IN_A_LINE))) {
             return true;
         }
         if (starts.contains(Start.OBJECT_IN_LINES) && !isStated) {

@@ -139,7 +139,7 @@ final class JsonShapes implements Serializable {
      * Chooses each field's shape and spelling, and returns whether any row must be rewritten.
      *
      * @param trained how the training table was read, whose shapes then hold
-     * @param keepsTexts whether training took a field with several shapes as text, as it did before behaviour 5
+     * @param keepsTexts whether training took a field with several shapes as text
      * @param notes gets a line for each field that loses values or is read by a guess
      */
     boolean decide(String name, Optional<TableReading> trained, boolean keepsTexts, List<String> notes) {

@@ -18,8 +18,8 @@ import org.apache.spark.sql.api.java.UDF2;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Quirk;
 
 /** Opens JSON files that have one row per line, one array of rows, or the features of GeoJSON. */
 final class JsonTable {
@@ -37,9 +37,9 @@ final class JsonTable {
         Function<SparkSession, Dataset<Row>> texts =
                 any -> isGeoJson ? features(any, files, options) : texts(any, files, options);
         // In the new rows of an earlier model, only the fields that were trained as text stay as they are.
-        boolean isFormer = !request.behaviour().has(BehaviourChange.NESTED_VALUES);
+        boolean keepsTexts = request.quirks().contains(Quirk.RAW_NESTED_VALUES);
         boolean isPlain = request.basic()
-                || (isFormer && !request.isScored())
+                || (keepsTexts && !request.isScored())
                 || request.options().get("encoding").isPresent()
                 || request.options().get("lineSep").isPresent();
         if (isGeoJson || !isPlain) {
@@ -51,7 +51,7 @@ final class JsonTable {
                             (sum, row) -> sum.add(row.getString(0), row.getString(1)),
                             JsonShapes::plus));
             List<String> notes = new ArrayList<>();
-            if (shapes.decide("", request.trained(), isFormer, notes) || isGeoJson) {
+            if (shapes.decide("", request.trained(), keepsTexts, notes) || isGeoJson) {
                 return rewritten(request, files, texts, options, shapes, notes);
             }
             return asWritten(request, files, options, notes);

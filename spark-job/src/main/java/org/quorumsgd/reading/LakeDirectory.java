@@ -55,7 +55,7 @@ final class LakeDirectory {
                 new ReaderOptions(merging),
                 request.trained(),
                 false,
-                request.behaviour(),
+                request.quirks(),
                 request.isScored());
         return Optional.of(ParquetTable.open(merged, all.only(current)));
     }

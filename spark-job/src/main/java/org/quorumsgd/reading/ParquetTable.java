@@ -38,9 +38,8 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.IntegralType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.data.text.ReaderOptions;
 
@@ -64,7 +63,7 @@ final class ParquetTable {
 
     static RawTable open(ReadRequest request, SourceFiles files) {
         ReaderOptions options = request.options();
-        Behaviour behaviour = request.behaviour();
+        Set<Quirk> quirks = request.quirks();
         List<Footer> footers = files.inspect(request.session(), ParquetTable::footer);
         Map<Footer, List<String>> names = new LinkedHashMap<>();
         Map<String, Set<String>> types = new HashMap<>();
@@ -86,7 +85,7 @@ final class ParquetTable {
                             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, same) -> one)),
                     false);
             Group whole = new Group(files, all, names.size() > 1);
-            return RawTable.of(session -> read(session, whole, options, behaviour), RawTable.Typing.TYPED, List.of());
+            return RawTable.of(session -> read(session, whole, options, quirks), RawTable.Typing.TYPED, List.of());
         }
         // A damaged file is in no group, so Spark would never see it.
         for (int i = 0; i < footers.size(); i++) {
@@ -158,7 +157,7 @@ final class ParquetTable {
         }
     }
 
-    private static Dataset<Row> read(SparkSession session, Group group, ReaderOptions options, Behaviour behaviour) {
+    private static Dataset<Row> read(SparkSession session, Group group, ReaderOptions options, Set<Quirk> quirks) {
         Map<String, Boolean> nanoseconds = group.footer().nanoseconds();
         if (!nanoseconds.isEmpty()) {
             session.conf()
@@ -167,9 +166,9 @@ final class ParquetTable {
         Map<String, String> merging = group.differ() ? Map.of("mergeSchema", "true") : Map.of();
         Dataset<Row> rows = group.files()
                 .load(session.read().format("parquet").options(merging).options(options.forSpark()));
-        boolean isFormer = !behaviour.has(BehaviourChange.NESTED_VALUES);
+        boolean isRaw = quirks.contains(Quirk.RAW_NESTED_VALUES);
         for (StructField field : rows.schema().fields()) {
-            if (!isFormer || !(field.dataType() instanceof StructType || field.dataType() instanceof ArrayType)) {
+            if (!isRaw || !(field.dataType() instanceof StructType || field.dataType() instanceof ArrayType)) {
                 Column value = quoted(field.name());
                 Column times = withTimes(value, field.dataType(), field.name(), nanoseconds);
                 rows = times.equals(value) ? rows : rows.withColumn(field.name(), times);
@@ -212,20 +211,20 @@ final class ParquetTable {
     /** Gives each column a type that holds its values in all files. */
     private static RawTable united(ReadRequest request, List<Group> groups) {
         ReaderOptions options = request.options();
-        Behaviour behaviour = request.behaviour();
+        Set<Quirk> quirks = request.quirks();
         Map<String, List<Dataset<Row>>> columns = new LinkedHashMap<>();
         for (Group group : groups) {
-            Dataset<Row> part = read(request.session(), group, options, behaviour);
+            Dataset<Row> part = read(request.session(), group, options, quirks);
             for (String name : part.columns()) {
                 columns.computeIfAbsent(name, first -> new ArrayList<>()).add(CommonType.values(part, quoted(name)));
             }
         }
-        CommonType common = new CommonType(request.path(), behaviour);
+        CommonType common = new CommonType(request.path(), quirks);
         Map<String, DataType> united = new LinkedHashMap<>();
         columns.forEach((name, files) -> united.put(name, common.of(name, files)));
         return RawTable.of(
                 session -> groups.stream()
-                        .map(group -> cast(read(session, group, options, behaviour), united))
+                        .map(group -> cast(read(session, group, options, quirks), united))
                         .reduce(Dataset::union)
                         .orElseThrow(),
                 common.hasMadeTexts() ? RawTable.Typing.LOOSE : RawTable.Typing.TYPED,

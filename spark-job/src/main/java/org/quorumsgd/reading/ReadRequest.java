@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.spark.sql.SparkSession;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.data.text.ReaderOptions;
 
 /**
@@ -13,6 +13,7 @@ import org.quorumsgd.data.text.ReaderOptions;
  *
  * @param trained how the training table was read, if these files are new data for a model
  * @param basic whether {@code data.detection} is {@code basic}
+ * @param quirks those of the model that these rows are for
  * @param isScored whether a model with a recorded reading will predict these rows
  */
 record ReadRequest(
@@ -21,7 +22,7 @@ record ReadRequest(
         ReaderOptions options,
         Optional<TableReading> trained,
         boolean basic,
-        Behaviour behaviour,
+        Set<Quirk> quirks,
         boolean isScored) {
     /** Whether the files have a header, if the user or the training data say so. */
     Optional<Boolean> header() {

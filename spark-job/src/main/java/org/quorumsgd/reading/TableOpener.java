@@ -9,15 +9,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Detection;
@@ -25,6 +22,7 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.data.text.CsvDialect;
 import org.quorumsgd.data.text.ReaderOptions;
@@ -37,6 +35,7 @@ public final class TableOpener {
 
     private final Configuration configuration;
     private final Optional<TableReading> earlier;
+    private final Precedent precedent;
     private final String label;
     private final Set<String> notes = new LinkedHashSet<>();
     private @Nullable SurveyedTable training;
@@ -44,13 +43,14 @@ public final class TableOpener {
     private @Nullable TableReading reading;
 
     public TableOpener(Configuration configuration) {
-        this(configuration, Optional.empty());
+        this(configuration, Precedent.NONE);
     }
 
-    /** @param earlier how an earlier run read the columns that it shares with this table, which are then not detected again */
-    public TableOpener(Configuration configuration, Optional<TableReading> earlier) {
+    /** The columns that the precedent knows are not detected again. */
+    public TableOpener(Configuration configuration, Precedent precedent) {
         this.configuration = configuration;
-        this.earlier = earlier.filter(reading -> !isBasic());
+        this.precedent = precedent;
+        this.earlier = precedent.reading().filter(reading -> !isBasic());
         label = ComposedText.of(configuration.value(Keys.DATA_LABEL_COLUMN));
     }
 
@@ -62,12 +62,13 @@ public final class TableOpener {
     public synchronized Dataset<Row> open(SparkSession session) {
         SurveyedTable table = surveyed(session);
         OpenedTable opened = opened(session);
-        Problems problems = new Problems();
-        table.unclear(opened.reading()).forEach((name, doubt) -> problems.add(doubt.problem(name, name.equals(label))));
-        problems.throwIfAny();
-        reading = expandsStructs() && configuration.behaviour().has(BehaviourChange.RECORDED_FIELDS)
-                ? opened.reading().withFieldsOf(table.schema())
-                : opened.reading();
+        if (!precedent.isBinding()) {
+            Problems problems = new Problems();
+            table.unclear(opened.reading())
+                    .forEach((name, doubt) -> problems.add(doubt.problem(name, name.equals(label))));
+            problems.throwIfAny();
+        }
+        reading = expandsStructs() ? opened.reading().withFieldsOf(table.schema()) : opened.reading();
         notes.addAll(opened.notes());
         String[] indices =
                 indices(session).stream().filter(name -> !isNamed(name)).toArray(String[]::new);
@@ -77,27 +78,20 @@ public final class TableOpener {
                             + " is left out, because it is empty or the index of a data frame; name it in data.features to use it");
         }
         TableReading applied = earlier.isEmpty() ? opened.reading().withoutTrimming() : opened.reading();
-        Dataset<Row> rows = applied.applyExactly(opened.raw());
-        if (typesAllColumns()) {
-            TableReading used = opened.reading();
-            rows = table.detected(session, label, name -> used.of(name).isEmpty() && !table.isIndex(name))
-                    .reading()
-                    .inZone(used.zone())
-                    .withoutTrimming()
-                    .applyExactly(rows);
-        }
-        return rows.drop(indices);
+        TableReading used = opened.reading();
+        // A random split hashes every column, and must find the same values in it whether or not it is a feature.
+        return table.detected(session, label, name -> used.of(name).isEmpty() && !table.isIndex(name))
+                .reading()
+                .inZone(used.zone())
+                .withoutTrimming()
+                .applyExactly(applied.applyExactly(opened.raw()))
+                .drop(indices);
     }
 
     /** Returns the columns of the training table that are empty or the index of a data frame. */
     public synchronized List<String> indices(SparkSession session) {
         SurveyedTable table = surveyed(session);
         return table.columns().stream().filter(table::isIndex).toList();
-    }
-
-    /** A random split hashes every column, and must find the same values in it whether or not it is a feature. */
-    private boolean typesAllColumns() {
-        return configuration.behaviour().has(BehaviourChange.RANDOM_SPLIT);
     }
 
     /** Returns the rows of {@code data.test-path}, if there is one, read in the same way as the training rows. */
@@ -139,8 +133,10 @@ public final class TableOpener {
         SurveyedTable table = surveyed(session);
         OpenedTable detected =
                 table.detected(session, label, name -> isUsed(name) && (!table.isIndex(name) || isNamed(name)));
-        boolean asStored = configuration.value(Keys.MODEL_PYTHON).isPresent()
-                && configuration.behaviour().has(BehaviourChange.PYTHON_STORED_TYPES);
+        if (precedent.isBinding() && earlier.isPresent()) {
+            return new OpenedTable(detected.raw(), earlier.get(), detected.notes());
+        }
+        boolean asStored = configuration.value(Keys.MODEL_PYTHON).isPresent();
         boolean isDataFrame = configuration.value(Keys.DATA_TABLE).equals(Optional.of(DATA_FRAME));
         OpenedTable own = asStored ? table.asStored(detected, isDataFrame) : detected;
         return earlier.map(reading -> table.continuing(own, reading, label)).orElse(own);
@@ -155,27 +151,24 @@ public final class TableOpener {
                 new ReaderOptions(options(configuration, format)),
                 trained,
                 isBasic(),
-                configuration.behaviour(),
+                precedent.quirks(),
                 false);
-        Supplier<SurveyedTable> survey = () -> survey(
-                key,
-                request,
-                isPath ? Optional.of(format) : Optional.empty(),
-                name -> typesAllColumns() || isUsed(name),
-                name -> expandsStructs());
-        return typesAllColumns()
-                ? SharedSurveys.of(
-                        List.of(
-                                key,
-                                place,
-                                format,
-                                options(configuration, format),
-                                trained,
-                                isBasic(),
-                                configuration.behaviour(),
-                                expandsStructs()),
-                        survey)
-                : survey.get();
+        return SharedSurveys.of(
+                List.of(
+                        key,
+                        place,
+                        format,
+                        options(configuration, format),
+                        trained,
+                        isBasic(),
+                        precedent.quirks(),
+                        expandsStructs()),
+                () -> survey(
+                        key,
+                        request,
+                        isPath ? Optional.of(format) : Optional.empty(),
+                        name -> true,
+                        name -> expandsStructs()));
     }
 
     private static SurveyedTable survey(
@@ -215,13 +208,13 @@ public final class TableOpener {
             Optional<String> format,
             Map<String, String> options,
             Optional<TableReading> trained,
-            Behaviour behaviour) {
+            Set<Quirk> quirks) {
         Map<String, String> given = new HashMap<>(options);
         if (trained.isEmpty()) {
             given.putIfAbsent("escape", CsvDialect.BACKSLASH); // as the categories of such a run were read
         }
-        ReadRequest request = new ReadRequest(
-                session, place, new ReaderOptions(given), trained, false, behaviour, trained.isPresent());
+        ReadRequest request =
+                new ReadRequest(session, place, new ReaderOptions(given), trained, false, quirks, trained.isPresent());
         SurveyedTable table = survey(
                 key,
                 request,
@@ -241,8 +234,7 @@ public final class TableOpener {
 
     /** A Python model and a table of images take a struct as it is. */
     private boolean expandsStructs() {
-        return configuration.behaviour().has(BehaviourChange.STRUCT_FEATURES)
-                && configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
+        return configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
                 && configuration.value(Keys.MODEL_PYTHON).isEmpty();
     }
 
@@ -254,8 +246,7 @@ public final class TableOpener {
     private boolean isUsed(String name) {
         boolean isFeature = false;
         for (String pattern : configuration.value(Keys.DATA_FEATURES)) {
-            isFeature =
-                    matches(pattern, schema(), name, configuration.behaviour()) ? !pattern.startsWith("!") : isFeature;
+            isFeature = matches(pattern, schema(), name) ? !pattern.startsWith("!") : isFeature;
         }
         return hasRole(name)
                 || isValueOf(Keys.DATA_TIME_COLUMN, name)
@@ -284,8 +275,7 @@ public final class TableOpener {
                 || isValueOf(Keys.DATA_TIME_COLUMN, name)
                 || identifies(name)
                 || configuration.value(Keys.DATA_FEATURES).stream()
-                        .anyMatch(pattern -> !pattern.equals("*")
-                                && matchesColumn(pattern, schema(), name, configuration.behaviour()));
+                        .anyMatch(pattern -> !pattern.equals("*") && matchesColumn(pattern, schema(), name));
     }
 
     /** Whether the column is a label, the weight or the offset. */
@@ -304,25 +294,23 @@ public final class TableOpener {
     }
 
     /** Returns whether an entry of {@code data.features} means a column or its struct, to select it or to leave it out. */
-    public static boolean matches(String pattern, StructType schema, String name, Behaviour behaviour) {
-        return StructFields.withOuter(schema, name).anyMatch(each -> matchesColumn(pattern, schema, each, behaviour));
+    public static boolean matches(String pattern, StructType schema, String name) {
+        return StructFields.withOuter(schema, name).anyMatch(each -> matchesColumn(pattern, schema, each));
     }
 
-    /** Returns whether an entry of {@code data.features} is a column's own name. From behaviour 5 on, a lone star is only a pattern. */
-    public static boolean names(String pattern, String name, Behaviour behaviour) {
+    /** Returns whether an entry of {@code data.features} is a column's own name.  A lone star is only a pattern. */
+    public static boolean names(String pattern, String name) {
         return name.equals(ComposedText.of(pattern.startsWith("!") ? pattern.substring(1) : pattern))
-                && !(pattern.equals("*") && behaviour.has(BehaviourChange.LITERAL_ASTERISKS));
+                && !pattern.equals("*");
     }
 
-    /** Does what {@link #matches} does, without regard to structs. From behaviour 5 on, {@code !NAME} leaves out only the column of that name, even if it has a star. */
-    public static boolean matchesColumn(String pattern, StructType schema, String name, Behaviour behaviour) {
+    /** Does what {@link #matches} does, without regard to structs.   {@code !NAME} leaves out only the column of that name, even if it has a star. */
+    public static boolean matchesColumn(String pattern, StructType schema, String name) {
         boolean without = pattern.startsWith("!");
         String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
         return glob.equals(name)
                 || (glob.contains("*")
-                        && !(without
-                                && behaviour.has(BehaviourChange.LITERAL_ASTERISKS)
-                                && List.of(schema.fieldNames()).contains(glob))
+                        && !(without && List.of(schema.fieldNames()).contains(glob))
                         && name.matches("(?s)" + Pattern.quote(glob).replace("*", "\\E.*\\Q")));
     }
 

@@ -22,6 +22,7 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.migration.StoredFile;
 import org.quorumsgd.values.ColumnReading;
 import org.quorumsgd.values.ColumnType;
 import org.quorumsgd.values.WrittenForm;
@@ -35,7 +36,7 @@ import org.quorumsgd.values.WrittenForm;
  * @param decimalComma whether numbers in text have a decimal comma
  * @param zone the time zone of times that name none
  * @param columns the columns that the run uses
- * @param fields the full names of all fields of the structs among the columns, used or not; empty in version 1
+ * @param fields the full names of all fields of the structs among the columns, used or not
  */
 public record TableReading(
         int format,
@@ -49,10 +50,7 @@ public record TableReading(
     /** The name of the file in a run directory. */
     public static final String NAME = "reading.json";
 
-    static final int FORMAT = 1;
-
-    /** Only a table with structs needs this version. */
-    private static final int FORMAT_WITH_FIELDS = 2;
+    static final int FORMAT = StoredFile.READING.newest();
 
     public TableReading {
         Objects.requireNonNull(separator, "separator");
@@ -139,9 +137,7 @@ public record TableReading(
     /** Records the fields of the structs, so that a served model can tell an unused field from one that the table never had. */
     TableReading withFieldsOf(StructType schema) {
         List<String> all = StructFields.names(schema, name -> of(name).isPresent());
-        return all.isEmpty()
-                ? this
-                : new TableReading(FORMAT_WITH_FIELDS, separator, header, decimalComma, zone, columns, all);
+        return all.isEmpty() ? this : new TableReading(format, separator, header, decimalComma, zone, columns, all);
     }
 
     /** Returns the reading of all other columns. */
@@ -224,12 +220,7 @@ public record TableReading(
         ObjectMapper mapper = new ObjectMapper();
         try {
             JsonNode tree = mapper.readTree(json);
-            int format = tree.path("format").asInt();
-            if (format != FORMAT && format != FORMAT_WITH_FIELDS) {
-                throw InvalidInputException.of("Invalid format of " + source + ": "
-                        + tree.path("format").asText("none") + " (expected " + FORMAT + " or " + FORMAT_WITH_FIELDS
-                        + "; a later format needs a later version of Quorum)");
-            }
+            StoredFile.READING.migrate(source, tree);
             return mapper.treeToValue(tree, TableReading.class);
         } catch (JsonProcessingException e) {
             throw InvalidInputException.of(

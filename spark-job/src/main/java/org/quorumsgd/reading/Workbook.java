@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,8 +22,7 @@ import org.dhatim.fastexcel.reader.Row;
 import org.dhatim.fastexcel.reader.Sheet;
 import org.dhatim.fastexcel.reader.SheetVisibility;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
+import org.quorumsgd.config.Quirk;
 
 /**
  * The cells of an xlsx workbook (ECMA-376) as text: numbers as they are stored, durations as days, dates as in ISO 8601, formulas by their
@@ -41,9 +41,8 @@ final class Workbook {
     private final boolean corrected;
     private final Map<Integer, Boolean> isDateFormat = new HashMap<>();
 
-    /** @param behaviour the first one reads durations as times, and leaves escaped characters as they are stored */
-    Workbook(InputStream in, Behaviour behaviour) throws IOException {
-        corrected = behaviour.has(BehaviourChange.WORKBOOK_VALUES);
+    Workbook(InputStream in, Set<Quirk> quirks) throws IOException {
+        corrected = !quirks.contains(Quirk.RAW_WORKBOOK_VALUES);
         try {
             book = new ReadableWorkbook(
                     new ByteArrayInputStream(WorkbookArchive.repacked(in)), new ReadingOptions(true, true));

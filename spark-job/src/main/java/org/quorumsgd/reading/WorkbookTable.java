@@ -80,7 +80,7 @@ final class WorkbookTable {
     private static List<List<String>> sheet(ReadRequest request, SourceFiles files, String file, List<String> notes) {
         Path path = new Path(file);
         try (InputStream in = files.hadoop().fileSystem(path).open(path)) {
-            Workbook workbook = new Workbook(in, request.behaviour());
+            Workbook workbook = new Workbook(in, request.quirks());
             Optional<String> named = request.options().get("sheet");
             if (named.isPresent() && !workbook.sheets().contains(named.get())) {
                 throw InvalidInputException.of("Invalid option sheet: " + named.get() + " (expected a sheet of "

@@ -104,8 +104,7 @@ public final class DataReport {
                 training.heldOut().predictions(),
                 task.map(Task::classes).orElse(List.of()));
         // A column that has a warning is the cause.
-        if (training.checksPredictions()
-                && !training.exempt().contains(TrainingValues.PREDICTION)
+        if (!training.exempt().contains(TrainingValues.PREDICTION)
                 && valueWarnings.isEmpty()
                 && columns.stream().noneMatch(Shares::isMostlyUnseen)) {
             predictions.unusual().ifPresent(valueWarnings::add);

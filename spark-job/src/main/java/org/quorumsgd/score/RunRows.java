@@ -55,8 +55,9 @@ public record RunRows(SavedRun run) {
         Configuration configuration = run.configuration();
         if (run.preparation() != null) {
             Task task = run.preparation().task();
-            Dataset<Row> rows = TableData.open(session, configuration, run.reading(), run.split())
-                    .test(session, run.preparation());
+            Dataset<Row> rows = TableData.open(
+                            session, configuration, run.table().own(), Optional.of(run.preparation()))
+                    .test(session);
             List<String> names = TablePartitioner.testLabels(task);
             Label label = new Label(
                     String.join(", ", names),
@@ -76,7 +77,7 @@ public record RunRows(SavedRun run) {
         if (hasImages()) {
             return new ImageRows(run, session).test();
         }
-        Dataset<Row> rows = new ArrowTable(session, configuration, run.reading(), run.split()).test();
+        Dataset<Row> rows = new ArrowTable(session, configuration, run.table().own()).test();
         return Rows.of(rows, Optional.empty(), binary(rows), label(rows, TrainedModule.labelOf(run)));
     }
 
@@ -144,11 +145,7 @@ public record RunRows(SavedRun run) {
             return images.get();
         }
         OpenedTable opened = table.read(
-                session,
-                format,
-                TableOpener.options(run.configuration(), format),
-                run.reading(),
-                run.configuration().behaviour());
+                session, format, TableOpener.options(run.configuration(), format), run.reading(), run.quirks());
         OpenedTable complete = run.preparation() == null ? opened : opened.withOmitted(features(opened));
         complete.notes().forEach(notes);
         return rows(

@@ -2,11 +2,12 @@ package org.quorumsgd.score;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.spark.sql.RuntimeConfig;
 import org.apache.spark.sql.SparkSession;
-import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.TableFormats;
 import org.quorumsgd.reading.TableOpener;
@@ -55,7 +56,7 @@ public record Table(String name) {
             String format,
             Map<String, String> options,
             Optional<TableReading> trained,
-            Behaviour behaviour) {
+            Set<Quirk> quirks) {
         return TableOpener.openNew(
                 session,
                 "--data",
@@ -63,7 +64,7 @@ public record Table(String name) {
                 isPath(session) ? Optional.of(format) : Optional.empty(),
                 options,
                 trained,
-                behaviour);
+                quirks);
     }
 
     /** Whether its database is there; a path needs none. */

@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -34,16 +32,12 @@ import org.quorumsgd.table.scan.CodeDetection;
  * @param exempt the columns about which nothing is to be said, perhaps with {@link #PREDICTION}
  */
 public record TrainingValues(
-        Map<String, Double> missing,
-        Optional<String> time,
-        HeldOutProfile heldOut,
-        Set<String> exempt,
-        Behaviour behaviour) {
+        Map<String, Double> missing, Optional<String> time, HeldOutProfile heldOut, Set<String> exempt) {
     static final String PREDICTION = "prediction";
     static final TrainingValues UNKNOWN = new TrainingValues(Map.of(), Optional.empty());
 
     public TrainingValues(Map<String, Double> missing, Optional<String> time) {
-        this(missing, time, HeldOutProfile.UNKNOWN, Set.of(), Behaviour.LATEST);
+        this(missing, time, HeldOutProfile.UNKNOWN, Set.of());
     }
 
     /**
@@ -74,13 +68,7 @@ public record TrainingValues(
                         ? HeldOutProfile.fromJson(
                                 path(evaluated, HeldOutProfile.FILE), bytes(evaluated, HeldOutProfile.FILE))
                         : HeldOutProfile.UNKNOWN,
-                Set.copyOf(exempt),
-                run.configuration().behaviour());
-    }
-
-    /** A scheduled job of an earlier run must not begin to fail. */
-    boolean checksPredictions() {
-        return behaviour.has(BehaviourChange.CHECKED_PREDICTIONS);
+                Set.copyOf(exempt));
     }
 
     Optional<HeldOutProfile.Values> heldOut(Column column) {
@@ -101,7 +89,7 @@ public record TrainingValues(
                 run.configuration().value(Keys.DATA_TIME_COLUMN));
     }
 
-    /** Up to 0.4.0, only the table preset has saved which columns had gaps, and a few rows. The estimate errs upwards, by two standard errors. */
+    /** Without that file, the table preset still knows which columns had gaps, and a few rows. The estimate errs upwards, by two standard errors. */
     private static Map<String, Double> estimated(SavedRun run, Preprocessing preprocessing) throws IOException {
         List<float[]> rows = run.directory().has(Background.FILE)
                 ? Background.fromJson(path(run, Background.FILE), bytes(run, Background.FILE), preprocessing)

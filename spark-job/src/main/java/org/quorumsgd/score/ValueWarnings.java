@@ -100,7 +100,7 @@ record ValueWarnings(Tally tally, TrainingValues training) {
     }
 
     private Optional<String> empty(Column column, long missing) {
-        if (missing > 0 && column.transform() instanceof Transform.Offset && training.checksPredictions()) {
+        if (missing > 0 && column.transform() instanceof Transform.Offset) {
             return Optional.of("column " + column.name() + " is missing in " + Digits.count(missing, "row")
                     + ", for which there is no prediction");
         }

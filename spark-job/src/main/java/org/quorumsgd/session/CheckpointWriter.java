@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.CheckpointTimer;
@@ -71,10 +70,8 @@ final class CheckpointWriter implements AutoCloseable {
         this.lastSaved = loop.rounds();
         timer.restart();
         restarts.trainsFrom(lastSaved);
-        if (writesInBackground
-                && !hasResumed
-                && configuration.behaviour().has(BehaviourChange.LEAN_LARGE_MODELS)
-                && followsFaults) {
+        if (writesInBackground && !hasResumed && followsFaults) {
+
             timer.expect(experiment.workload().workers().orElseThrow().checkpointBytes());
         }
     }

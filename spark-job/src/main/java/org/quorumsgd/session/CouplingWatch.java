@@ -2,7 +2,6 @@ package org.quorumsgd.session;
 
 import java.util.Locale;
 import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CouplingStrength;
 import org.quorumsgd.config.GainScheduleName;
@@ -33,7 +32,7 @@ final class CouplingWatch {
     private final Experiment experiment;
     private final Configuration configuration;
     private final RunWarnings warnings;
-    private final boolean watches;
+
     private final AlarmRules alarms;
     private final ExchangeShare exchanges = new ExchangeShare();
     private double firstLoss = Double.NaN;
@@ -42,7 +41,7 @@ final class CouplingWatch {
         this.experiment = experiment;
         this.configuration = experiment.configuration();
         this.warnings = warnings;
-        this.watches = configuration.behaviour().has(BehaviourChange.COUPLING_WARNINGS);
+
         this.alarms = new AlarmRules(configuration.rule().beginsAtQuorum());
     }
 
@@ -52,7 +51,7 @@ final class CouplingWatch {
             firstLoss = round.record().trainLoss();
         }
         for (Alarm alarm : alarms.completed(AlarmRules.Round.of(row), experiment.agents(), Double.NaN)) {
-            if (alarm.kind() == Alarm.Kind.DESYNCHRONIZED && watches && !warnings.has(LOST)) {
+            if (alarm.kind() == Alarm.Kind.DESYNCHRONIZED && !warnings.has(LOST)) {
                 warnings.addUnlessNested(LOST + " in round " + alarm.from() + ": " + alarm.text() + ". " + cure());
             }
         }
@@ -66,8 +65,7 @@ final class CouplingWatch {
 
     /** Compares the delivered model's result on the validation split with that of the agents' last models. */
     void delivered(Exchange exchange, EvaluationSums validation) {
-        if (!watches
-                || validation.count() == 0
+        if (validation.count() == 0
                 || isChosenByAnotherMetric()
                 || experiment.agents() == 1
                 || configuration.value(Keys.GROUPS) > 1
@@ -119,8 +117,7 @@ final class CouplingWatch {
 
     private String otherSettings() {
         return configuration.chosenKeys().contains(Keys.OUTER_MOMENTUM)
-                        && !(configuration.behaviour().has(BehaviourChange.COMPLETED_COUPLINGS)
-                                && configuration.value(Keys.MODEL_PRESET) != ModelPreset.TABLE)
+                        && configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
                 ? "; state the other chosen settings of the coupling with it"
                 : "";
     }

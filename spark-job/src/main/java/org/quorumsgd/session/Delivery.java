@@ -18,8 +18,7 @@ record Delivery(Optional<Task> task, EvaluationSums validation, EvaluationSums t
     /** Calibrates quantiles and chooses the decision threshold, if the task has either and there are validation rows. Given shifts take precedence. */
     Delivery calibrated(Configuration configuration, Agents agents, Model model, RunWarnings warnings) {
         return task.flatMap(trained -> trained.calibrated(
-                        configuration,
-                        new ValidationRows(configuration.behaviour(), agents, model, validation, test, warnings)))
+                        configuration, new ValidationRows(agents, model, validation, test, warnings)))
                 .map(fitted -> new Delivery(
                         Optional.of(fitted),
                         FinalEvaluation.under(fitted, agents, model, Split.VALIDATION),

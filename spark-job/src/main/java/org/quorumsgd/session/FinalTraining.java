@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.KeptModel;
@@ -62,18 +61,15 @@ final class FinalTraining {
     /** Returns whether a run that is done still lacks its final training. */
     static boolean isDue(PlannedRun done) throws IOException {
         return done.experiment().configuration().value(Keys.SELECTION_REFIT)
-                && RecordedRun.lacksFinalTraining(done.hadoop(), done.existingDirectory());
+                && RecordedRun.lacksFinalTraining(done.existingDirectory());
     }
 
     /** Returns whether the model in a directory is only a step on the way to the one that its run delivers, or still awaits the gate. */
     static boolean isIntermediate(RunDirectory run) throws IOException {
         Manifest manifest = run.manifest();
-        return manifest.behaviour().has(BehaviourChange.ONE_DELIVERED_MODEL)
-                && (isInner(run)
-                        || (manifest.status() == RunStatus.DONE && new HeldRun(run).isHeld())
-                        || (manifest.status() == RunStatus.DONE
-                                && RecordedRun.configuration(manifest).value(Keys.SELECTION_REFIT)
-                                && !FinalModelFiles.areDelivered(run.files())));
+        return isInner(run)
+                || (manifest.status() == RunStatus.DONE
+                        && (new HeldRun(run).isHeld() || RecordedRun.lacksFinalTraining(run)));
     }
 
     /** Returns the id of a run among all of its application, several of which may have a final training. */
@@ -83,10 +79,6 @@ final class FinalTraining {
 
     static boolean isInner(RunDirectory run) throws IOException {
         return run.files().isInRunAs(DeliveredModel.TUNING, DeliveredModel.FINAL);
-    }
-
-    private boolean deliversOneModel() {
-        return configuration.behaviour().has(BehaviourChange.ONE_DELIVERED_MODEL);
     }
 
     /** Does what is missing. */
@@ -110,13 +102,11 @@ final class FinalTraining {
         if (!approval.isGivenToFinalModel()) {
             return ExitCode.FAILED;
         }
-        if (deliversOneModel()) {
-            FinalModelFiles.deliver(directory.files());
-            ReportWriter.tryWrite(directory.files()); // again, for the warnings of the inner runs
-            RunLauncher.track(directory);
-            console.println("The run now has the final model. The figures above describe the first one, in "
-                    + DeliveredModel.FIRST + "/.");
-        }
+        FinalModelFiles.deliver(directory.files());
+        ReportWriter.tryWrite(directory.files()); // again, for the warnings of the inner runs
+        RunLauncher.track(directory);
+        console.println("The run now has the final model. The figures above describe the first one, in "
+                + DeliveredModel.FIRST + "/.");
         return ExitCode.DONE;
     }
 
@@ -127,10 +117,7 @@ final class FinalTraining {
         SplitRule rule = workload.split().orElseThrow();
         // Validation rows that the rule has not drawn come from a split column, and are often the newest ones.
         boolean mayDrift = rule.by() == SplitBy.TIME || (rule.by() != SplitBy.ENTITY && rule.validationFraction() == 0);
-        return deliversOneModel()
-                && workload.hasValidationData()
-                && mayDrift
-                && (configuration.selectsByValidation() || calibrates);
+        return workload.hasValidationData() && mayDrift && (configuration.selectsByValidation() || calibrates);
     }
 
     /** Without an identifier it hashes only what is learnt, so that a row stays on its side from night to night. */
@@ -213,7 +200,7 @@ final class FinalTraining {
     }
 
     private boolean isDone(String name) throws IOException {
-        return RecordedRun.isDone(first.hadoop(), directory, name);
+        return RecordedRun.isDone(directory, name);
     }
 
     private RunDirectory inner(String name) throws IOException {

@@ -1,20 +1,14 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.Versions;
 import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.Checkpoints;
-import org.quorumsgd.plan.RecordedRun;
 import org.quorumsgd.run.Manifest;
-import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.Resumption;
 
 /**
@@ -33,22 +27,16 @@ record ResumePoint(
         List<Resumption> resumptions,
         long lateReports,
         List<String> kernels,
-        Optional<String> nondeterministic) {
+        Optional<String> nondeterministic,
+        Optional<Continuation> continuation) {
 
     static ResumePoint beginning(Instant now) {
-        return new ResumePoint(Optional.empty(), now, List.of(), 0, List.of(), Optional.empty());
+        return new ResumePoint(Optional.empty(), now, List.of(), 0, List.of(), Optional.empty(), Optional.empty());
     }
 
-    /** @throws InvalidInputException when a data file is not what it was when the run began */
-    static ResumePoint of(
-            Manifest before,
-            Map<String, String> dataSha256,
-            Checkpoints checkpoints,
-            Home home,
-            Instant now,
-            Restarts restarts)
+    static ResumePoint of(Continuation continuation, Checkpoints checkpoints, Home home, Instant now, Restarts restarts)
             throws IOException {
-        RecordedRun.checkData(before, dataSha256, RecordedRun.SAME);
+        Manifest before = continuation.before();
         Optional<Checkpoint> checkpoint = checkpoints.newestIntact(home.verifier());
         List<Resumption> resumptions = new ArrayList<>(before.resumptions());
         resumptions.add(new Resumption(
@@ -62,13 +50,8 @@ record ResumePoint(
                 resumptions,
                 before.lateReports(),
                 checkpoint.isPresent() ? ExecutorReports.kernelsOf(before) : List.of(),
-                checkpoint.map(any -> before.computing().get(Manifest.NONDETERMINISTIC)));
-    }
-
-    /** What decides the bits of a round, as one hash. */
-    static String experimentSha256(Configuration configuration, Map<String, String> dataSha256) {
-        String text = configuration.roundSha256() + "\n" + String.join("\n", dataSha256.values());
-        return QuorumHash.sha256(text.getBytes(StandardCharsets.US_ASCII));
+                checkpoint.map(any -> before.computing().get(Manifest.NONDETERMINISTIC)),
+                Optional.of(continuation));
     }
 
     /** Returns the warning of the restart that leads here, unless this is the run's beginning or a {@code --resume}. */

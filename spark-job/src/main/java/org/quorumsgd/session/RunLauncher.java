@@ -40,7 +40,7 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.SupersededException;
 import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
-import org.quorumsgd.plan.RecordedRun;
+import org.quorumsgd.plan.RecordedData;
 import org.quorumsgd.preflight.NeededExecutors;
 import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.resources.GrantedMemory;
@@ -52,6 +52,7 @@ import org.quorumsgd.sharding.ShardsLostException;
 import org.quorumsgd.tracking.MlflowTracking;
 import org.quorumsgd.ui.QuorumPlugin;
 import org.quorumsgd.workload.LoadedWorkload;
+import org.quorumsgd.workload.Workload;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -164,11 +165,13 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
     public static void requireSameData(PlannedRun done, Supplier<JavaSparkContext> context, String scratch)
             throws IOException {
         Manifest manifest = done.existingDirectory().manifest();
-        if (!manifest.dataSha256().isEmpty()) {
-            RecordedRun.checkData(
-                    manifest,
-                    done.experiment().workload().load(context.get(), scratch).dataSha256(),
-                    "with which the run " + done.id() + " has finished; other data need a run of another name");
+        RecordedData data = new RecordedData(
+                manifest, "with which the run " + done.id() + " has finished; other data need a run of another name");
+        Workload workload = done.experiment().workload();
+        if (data.needsNoLoading(workload)) {
+            data.require(workload.tableSha256());
+        } else if (!manifest.dataSha256().isEmpty()) {
+            data.require(workload, workload.load(context.get(), scratch));
         }
     }
 
@@ -344,7 +347,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
             Interruption interruption,
             RunConsole console)
             throws IOException {
-        run.replay().ifPresent(replay -> replay.checkData(loaded.dataSha256()));
+        run.replay().ifPresent(replay -> replay.checkData(run.experiment().workload(), loaded));
         try (Restarts restarts = new Restarts(interruption::requested)) {
             PlannedRun attempt = run;
             for (Instant since = start; ; since = Instant.now()) {
@@ -377,10 +380,9 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
             throws IOException {
         Configuration configuration = run.experiment().configuration();
         Checkpoints checkpoints = directory.checkpoints(
-                ResumePoint.experimentSha256(configuration, loaded.dataSha256()),
-                configuration.value(Keys.CHECKPOINT_KEEP));
+                run.resumed() ? directory.manifest().start() : start, configuration.value(Keys.CHECKPOINT_KEEP));
         ResumePoint from = run.resumed()
-                ? ResumePoint.of(directory.manifest(), loaded.dataSha256(), checkpoints, home, start, restarts)
+                ? ResumePoint.of(Continuation.of(run, loaded), checkpoints, home, start, restarts)
                 : ResumePoint.beginning(start);
         try {
             return new TrainingSession(home, run, loaded, directory, checkpoints, from, console, restarts)

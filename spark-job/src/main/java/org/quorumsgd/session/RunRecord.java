@@ -6,10 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Keys;
@@ -24,6 +24,7 @@ import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.measure.ImplicitMomentum;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.RecordedRun;
 import org.quorumsgd.plan.Replay;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
@@ -95,10 +96,10 @@ final class RunRecord {
                 loaded.dataSha256(),
                 configuration.sha256(),
                 configuration.asMap(),
-                configuration.behaviour().has(BehaviourChange.ALIKE_ENTRY_POINTS)
-                        ? plan.choicesWithPlacement()
-                        : List.of(),
-                experiment.workload().dataChecksums());
+                plan.choicesWithPlacement(),
+                experiment.workload().dataChecksums(),
+                from.continuation().flatMap(Continuation::begunWith).orElse(null),
+                from.continuation().map(Continuation::quirks).orElse(Set.of()));
         this.manifest = executors.resumed(made, from);
     }
 
@@ -108,6 +109,11 @@ final class RunRecord {
 
     void begin() throws IOException {
         directory.write(manifest);
+        if (!loaded.decisions().isEmpty() && RecordedRun.table(directory).isEmpty()) {
+            for (Map.Entry<String, byte[]> file : loaded.decisions().entrySet()) {
+                directory.write(file.getKey(), out -> out.write(file.getValue()));
+            }
+        }
         experiment.workload().recordFunctions(directory);
         events.started(
                 directory.files().isInBatch() ? manifest.runId() : manifest.name(),

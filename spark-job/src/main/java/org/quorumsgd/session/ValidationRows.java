@@ -3,7 +3,6 @@ package org.quorumsgd.session;
 import java.util.Optional;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
-import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ThresholdMetric;
 import org.quorumsgd.ensemble.Agents;
@@ -14,13 +13,7 @@ import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 
 /** Calibrates a task on a run's validation rows, and warns if they do not suffice. */
-record ValidationRows(
-        Behaviour behaviour,
-        Agents agents,
-        Model model,
-        EvaluationSums validation,
-        EvaluationSums test,
-        RunWarnings warnings)
+record ValidationRows(Agents agents, Model model, EvaluationSums validation, EvaluationSums test, RunWarnings warnings)
         implements Calibrator {
     @Override
     public Task threshold(Classification trained, ThresholdMetric metric) {
@@ -39,7 +32,7 @@ record ValidationRows(
             warnings.addUnlessNested("The quantiles are not calibrated, because there are no validation rows");
             return Optional.empty();
         }
-        Calibration.Quantiles calibrated = Calibration.ofQuantiles(trained, agents, model, behaviour);
+        Calibration.Quantiles calibrated = Calibration.ofQuantiles(trained, agents, model);
         calibrated.warning().ifPresent(warnings::add);
         if (test.count() == 0 && trained.ofLabel().quantiles().size() > 1) {
             warnings.addUnlessNested(

@@ -43,6 +43,7 @@ public record PlannedSimulation(
             before = Optional.of(manifest.status());
             if (isOfSimulation(manifest)) {
                 RecordedRun.check(manifest, configuration, RecordedRun.SAME, problems);
+                configuration = RecordedRun.asBegun(manifest, configuration);
             } else if (manifest.status() != RunStatus.DONE) {
                 problems.invalid(
                         "--resume", request.id(), "another --run-id, because that run has no problem = simulation");

@@ -9,8 +9,6 @@ import org.apache.spark.sql.catalyst.trees.TreePattern$;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
@@ -40,12 +38,11 @@ record SplitColumns(
         Optional<String> id = role(schema, configuration, Keys.DATA_ID_COLUMN, problems);
         problems.throwIfAny();
         Optional<SplitBy> stated = SplitBy.stated(configuration);
-        SplitBy by = stated.orElse(
-                configuration.behaviour().has(BehaviourChange.RANDOM_SPLIT) ? SplitBy.RANDOM : SplitBy.FEATURES);
+        SplitBy by = stated.orElse(SplitBy.RANDOM);
         List<String> positioning = switch (by) {
             case TIME -> List.of(time.orElseThrow());
             case ENTITY -> List.of(entity.orElseThrow());
-            case RANDOM -> id.map(List::of).orElseGet(() -> all(table, indices, configuration.behaviour()));
+            case RANDOM -> id.map(List::of).orElseGet(() -> all(table, indices));
             case FEATURES, NONE -> List.of();
         };
         return new SplitColumns(
@@ -67,13 +64,12 @@ record SplitColumns(
     }
 
     /** A query that reads the clock gives other times at each reading, so its times cannot identify a row. */
-    private static List<String> all(Dataset<Row> table, List<String> indices, Behaviour behaviour) {
+    private static List<String> all(Dataset<Row> table, List<String> indices) {
         boolean readsClock = table.queryExecution().analyzed().containsPattern(TreePattern$.MODULE$.CURRENT_LIKE());
         return Stream.of(table.schema().fields())
                 .filter(field -> Positions.isHashable(field.dataType()) && !indices.contains(field.name()))
                 // A struct that gains a field would get other hashes.
-                .filter(field -> !(behaviour.has(BehaviourChange.STRUCT_FEATURES)
-                        && StructFields.isExpanded(table.schema(), field)))
+                .filter(field -> !StructFields.isExpanded(table.schema(), field))
                 .filter(field -> !(readsClock && Positions.isDate(field.dataType())))
                 .map(StructField::name)
                 .sorted()

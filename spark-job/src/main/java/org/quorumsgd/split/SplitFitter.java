@@ -10,15 +10,16 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.functions;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Detection;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.Boundaries;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.reading.Precedent;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.run.SplitRule;
@@ -34,20 +35,21 @@ public final class SplitFitter {
     private final Configuration configuration;
     private final SplitColumns columns;
     private final Optional<SplitRule> earlier;
+    private final boolean isBound;
     private Optional<String> notInherited = Optional.empty();
     private boolean presumesDistinctRows;
 
     /**
      * @param indices the columns that are only the index of a data frame
-     * @param earlier the rule of the run that is continued or scored
+     *
      * @throws InvalidInputException if a column with a role is missing or has the wrong type
      */
-    public SplitFitter(
-            Dataset<Row> table, List<String> indices, Configuration configuration, Optional<SplitRule> earlier) {
+    public SplitFitter(Dataset<Row> table, List<String> indices, Configuration configuration, Precedent precedent) {
         this.table = table;
         this.configuration = configuration;
         this.columns = SplitColumns.of(table, indices, configuration);
-        this.earlier = earlier.filter(rule -> configuration.behaviour().has(BehaviourChange.RANDOM_SPLIT));
+        this.earlier = precedent.split();
+        this.isBound = precedent.isBinding() && earlier.isPresent();
     }
 
     /** Returns the columns that no pattern in {@code data.features} selects. */
@@ -73,6 +75,9 @@ public final class SplitFitter {
      * result {@link #confirmed} unless a {@link PositionSketch} of its own scan shows that they are.
      */
     public TableSplit presumed(List<String> hashed, Predicate<List<String>> canHash) {
+        if (isBound) {
+            return bound(earlier.orElseThrow());
+        }
         Optional<SplitRule> inherited = earlier.filter(rule -> canInherit(rule, canHash));
         SplitBy by = inherited.map(SplitRule::by).orElse(columns.by());
         List<String> names =
@@ -81,7 +86,7 @@ public final class SplitFitter {
         if (by == SplitBy.NONE) {
             return open;
         }
-        // A run of the first behaviour version draws test rows even where its split column is blank.
+        // A split by features draws test rows even where its split column is blank.
         boolean isGiven = (by != SplitBy.FEATURES || inherited.isPresent())
                 && (open.hasTestFile() || open.column().isPresent());
         double test = isGiven ? 0 : configuration.value(Keys.DATA_TEST_FRACTION);
@@ -98,6 +103,16 @@ public final class SplitFitter {
             return split(asked);
         }
         return split(by == SplitBy.RANDOM ? atRandom(asked, inherited) : inOrder(asked, open, inherited));
+    }
+
+    private TableSplit bound(SplitRule rule) {
+        for (String name : rule.columns()) {
+            if (rule.by() != SplitBy.FEATURES && !columns.canPosition(name, rule.by())) {
+                throw InvalidInputException.of(PlainLine.of("Invalid table: no usable column " + name
+                        + " (expected it, because the run has split its rows by it)"));
+            }
+        }
+        return split(rule);
     }
 
     private TableSplit split(SplitRule rule) {
@@ -118,8 +133,7 @@ public final class SplitFitter {
 
     /** The label statistics of the table preset need the time even if no rows are held out. */
     private boolean ordersStatistics() {
-        return configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
-                && configuration.behaviour().has(BehaviourChange.PLACES_AND_TIMES);
+        return configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE;
     }
 
     private boolean isBasic() {

@@ -11,7 +11,6 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
@@ -22,6 +21,7 @@ import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
+import org.quorumsgd.reading.Precedent;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.MissingShares;
@@ -55,12 +55,17 @@ public final class TableData {
 
     private final ChangedColumns changes;
 
+    /** Whether the preprocessing is the stored one of a run that has begun. */
+    private final boolean isRecorded;
+
     private TableData(
             Configuration configuration,
             TableSource source,
             Preprocessing preprocessing,
             @Nullable Preprocessing earlier,
-            ChangedColumns changes) {
+            ChangedColumns changes,
+            boolean isRecorded) {
+        this.isRecorded = isRecorded;
         this.changes = changes;
         this.configuration = configuration;
         this.source = source;
@@ -74,14 +79,20 @@ public final class TableData {
      * @throws InvalidInputException with every problem of the table
      */
     public static TableData open(SparkSession session, Configuration configuration) {
-        return open(session, configuration, Optional.empty(), Optional.empty());
+        return open(session, configuration, Precedent.NONE, Optional.empty());
     }
 
-    /** Does the same, but reads the columns that an earlier run knows as that run did, and inherits its split. */
+    /**
+     * Does the same, but reads and splits the table as a run has.
+     *
+     * @param recorded the preprocessing of a run that has begun, which is then not fitted again
+     */
     public static TableData open(
-            SparkSession session, Configuration configuration, Optional<TableReading> known, Optional<SplitRule> rule) {
-        TableSource source = TableSource.scan(session, TablePlan.of(configuration), known, rule);
-        return new TableData(configuration, source, fit(source, EarlierColumns.NONE), null, ChangedColumns.NONE);
+            SparkSession session, Configuration configuration, Precedent precedent, Optional<Preprocessing> recorded) {
+        TableSource source = TableSource.scan(session, TablePlan.of(configuration), precedent, recorded);
+        Preprocessing preprocessing = recorded.map(own -> own.with(own.task().uncalibrated(configuration)))
+                .orElseGet(() -> fit(source, EarlierColumns.NONE));
+        return new TableData(configuration, source, preprocessing, null, ChangedColumns.NONE, recorded.isPresent());
     }
 
     public TablePlan plan() {
@@ -92,9 +103,7 @@ public final class TableData {
         Preprocessing empty = new Preprocessing(source.plan().target().loss(), new TableTask(source).task(), List.of());
         Preprocessing fitted = source.columns().binned()
                 ? ColumnFitter.fit(empty, source, earlier)
-                : empty.with(StandardColumns.withCategoriesOf(
-                        source.plan().behaviour().has(BehaviourChange.ADAPTING_WARM_START) ? List.of() : earlier.all(),
-                        StandardColumns.of(source.columns(), source.scan())));
+                : empty.with(StandardColumns.of(source.columns(), source.scan()));
         Roles roles = source.columns().roles();
         Preprocessing preprocessing = fitted.with(fitted.columns().stream()
                 .map(column -> column.name().equals(roles.offset())
@@ -112,19 +121,20 @@ public final class TableData {
 
     /** Returns the same table for another run. */
     public TableData with(Configuration other) {
-        return new TableData(other, source, preprocessing, earlier, changes);
+        return new TableData(other, source, preprocessing, earlier, changes, isRecorded);
     }
 
     /** Compares this table, which must not continue a model yet, with that of an earlier one. */
     public ChangedColumns changesSince(Preprocessing from) {
-        return configuration.behaviour().has(BehaviourChange.ADAPTING_WARM_START)
-                ? ChangedColumns.of(from, preprocessing, source)
-                : ChangedColumns.NONE;
+        return ChangedColumns.of(from, isRecorded ? fit(source, EarlierColumns.NONE) : preprocessing, source);
     }
 
     /** Returns the same table for a warm start, which keeps the scaling, bins and categories of the columns that have not changed. */
     public TableData continuing(Preprocessing from) {
         ChangedColumns found = changesSince(from);
+        if (isRecorded) {
+            return new TableData(configuration, source, preprocessing, null, found, true);
+        }
         Preprocessing remembered = found.remembered(from);
         EarlierColumns kept = EarlierColumns.of(remembered, preprocessing);
         // A network from a file has no room for categories that have left the table.
@@ -136,17 +146,18 @@ public final class TableData {
                 source,
                 fitted.with(task().task(Optional.of(from.task()))),
                 found.areMost() ? null : remembered,
-                found);
+                found,
+                false);
+    }
+
+    /** Returns the same object for all runs that share a stored preprocessing, and nothing for one that is fitted now. */
+    public Optional<Object> recorded() {
+        return Optional.<Object>of(source.rows()).filter(any -> isRecorded);
     }
 
     /** Returns how the table differs from that of the model which it continues. */
     public ChangedColumns changes() {
         return changes;
-    }
-
-    /** Returns the same table without anything of an earlier model. */
-    public TableData withoutEarlier() {
-        return new TableData(configuration, source, fit(source, EarlierColumns.NONE), null, ChangedColumns.NONE);
     }
 
     /** Returns what is allowed but probably not meant. */
@@ -180,6 +191,11 @@ public final class TableData {
 
     public SplitRule split() {
         return source.split().rule();
+    }
+
+    /** See {@link TableSource#sha256}. */
+    public String sha256() {
+        return source.sha256();
     }
 
     /** Returns the checksums for the manifest. The columns have none if the split has left out some rows. */
@@ -272,11 +288,11 @@ public final class TableData {
     }
 
     /** See {@link TablePartitioner#test}. */
-    public Dataset<Row> test(SparkSession session, Preprocessing saved) {
-        return partitioner().test(session, saved);
+    public Dataset<Row> test(SparkSession session) {
+        return partitioner().test(session);
     }
 
     private TablePartitioner partitioner() {
-        return new TablePartitioner(configuration, source, preprocessing, earlier);
+        return new TablePartitioner(configuration, source, preprocessing, earlier, isRecorded);
     }
 }

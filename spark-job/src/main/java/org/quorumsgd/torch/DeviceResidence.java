@@ -20,12 +20,12 @@ import org.quorumsgd.vector.Vector;
  */
 final class DeviceResidence implements Residence, AutoCloseable {
     private final DeviceMemory memory;
-    private final boolean sparesRows;
+
     private @Nullable AgentState host;
     private @Nullable AgentState here;
 
-    DeviceResidence(DeviceMemory memory, boolean sparesRows) {
-        this.sparesRows = sparesRows;
+    DeviceResidence(DeviceMemory memory) {
+
         this.memory = memory;
     }
 
@@ -107,7 +107,7 @@ final class DeviceResidence implements Residence, AutoCloseable {
             List<Runnable> restorations = new ArrayList<>();
             long begin = 0;
             for (ParameterBlock block : blocks) {
-                if (sparesRows && block.sparseRow() > 0) {
+                if (block.sparseRow() > 0) {
                     Tensor used = rows(gradient, begin, block).ne(new Scalar(0)).any(1, true);
                     for (Vector vector : updated) {
                         Tensor rows = rows(vector, begin, block);

@@ -212,7 +212,7 @@ public final class ScriptNetwork implements Network {
         DeviceMemory memory = new DeviceMemory(place());
 
         return new TorchComputation(
-                memory, false, new ScriptGradient(this, loss, memory), new ScriptJudge(this, loss, place()));
+                memory, new ScriptGradient(this, loss, memory), new ScriptJudge(this, loss, place()));
     }
 
     /** Writes the module with these parameters and statistics, to be read back by {@code torch.jit.load}. */

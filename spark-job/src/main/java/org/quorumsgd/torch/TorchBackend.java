@@ -1,12 +1,10 @@
 package org.quorumsgd.torch;
 
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CpuConvolution;
 import org.quorumsgd.config.GpuAlgorithms;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.learning.NetworkBackend;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.network.Architecture;
@@ -18,7 +16,7 @@ import org.quorumsgd.task.NetworkLoss;
  * @param l2 the coefficient c of the penalty c/2 |w|^2 on weights
  * @param algorithms the convolutions of a GPU
  * @param processor how agents use the processor if there is no GPU
- * @param sparesRows whether a step on a device leaves the unused rows of large embeddings alone, as on the heap
+ *
  */
 public record TorchBackend(
         double l2,
@@ -26,9 +24,8 @@ public record TorchBackend(
         Arithmetic arithmetic,
         GpuAlgorithms algorithms,
         TorchDevice processor,
-        TensorLayout layout,
-        CpuConvolution convolution,
-        boolean sparesRows)
+
+        CpuConvolution convolution)
         implements NetworkBackend {
     public static TorchBackend of(Configuration configuration) {
         return new TorchBackend(
@@ -37,10 +34,7 @@ public record TorchBackend(
                 Arithmetic.of(configuration.value(Keys.MODEL_PRECISION)),
                 configuration.value(Keys.MODEL_GPU_ALGORITHMS),
                 TorchDevice.CPU,
-                configuration.value(Keys.MODEL_TENSOR_LAYOUT),
-                configuration.value(Keys.MODEL_CPU_CONVOLUTION),
-                configuration.behaviour().has(BehaviourChange.LIBTORCH_ON_GPUS)
-                        || !configuration.value(Keys.DATA_MONOTONE_CONSTRAINTS).isEmpty());
+                configuration.value(Keys.MODEL_CPU_CONVOLUTION));
     }
 
     @Override
@@ -63,8 +57,7 @@ public record TorchBackend(
         DeviceMemory memory = new DeviceMemory(place);
         return new TorchComputation(
                 memory,
-                sparesRows,
-                new TorchGradient(architecture, l2, loss, arithmetic, layout, convolution, memory),
-                new TorchEvaluator(architecture, loss, batchNormEvaluation, arithmetic, layout, place));
+                new TorchGradient(architecture, l2, loss, arithmetic, convolution, memory),
+                new TorchEvaluator(architecture, loss, batchNormEvaluation, arithmetic, place));
     }
 }

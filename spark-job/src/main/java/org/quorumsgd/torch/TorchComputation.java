@@ -26,9 +26,9 @@ final class TorchComputation implements NetworkComputation {
     /** The sign of each constrained weight, and NaN for the others. */
     private @Nullable DeviceVector signs;
 
-    TorchComputation(DeviceMemory memory, boolean sparesRows, LossGradient gradient, Judge judge) {
+    TorchComputation(DeviceMemory memory, LossGradient gradient, Judge judge) {
         this.memory = memory;
-        this.residence = new DeviceResidence(memory, sparesRows);
+        this.residence = new DeviceResidence(memory);
         this.gradient = gradient;
         this.judge = judge;
     }

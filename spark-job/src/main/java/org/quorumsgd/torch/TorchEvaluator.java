@@ -7,7 +7,6 @@ import org.bytedeco.pytorch.NoGradGuard;
 import org.bytedeco.pytorch.Tensor;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.task.CrossEntropy;
@@ -29,13 +28,12 @@ final class TorchEvaluator implements Judge {
             NetworkLoss loss,
             BatchNormEvaluation batchNorm,
             Arithmetic arithmetic,
-            TensorLayout layout,
             TorchDevice device) {
         this.statistics = network.statisticCount();
         this.probabilities = loss instanceof CrossEntropy;
         this.batchStatistics = batchNorm == BatchNormEvaluation.BATCH;
         this.memory = new DeviceMemory(device);
-        this.model = new TorchModel(network, arithmetic, layout, memory);
+        this.model = new TorchModel(network, arithmetic, memory);
     }
 
     @Override

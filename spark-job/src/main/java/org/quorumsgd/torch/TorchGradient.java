@@ -7,7 +7,6 @@ import org.bytedeco.pytorch.Scalar;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.global.torch.ScalarType;
 import org.quorumsgd.config.CpuConvolution;
-import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.task.NetworkLoss;
@@ -32,13 +31,12 @@ final class TorchGradient implements LossGradient {
             double l2,
             NetworkLoss loss,
             Arithmetic arithmetic,
-            TensorLayout layout,
             CpuConvolution convolution,
             DeviceMemory memory) {
         this.statisticCount = network.statisticCount();
         this.loss = loss;
         this.memory = memory;
-        this.model = new TorchModel(network, arithmetic, layout, memory);
+        this.model = new TorchModel(network, arithmetic, memory);
         this.winograd = model.allowsWinograd(convolution);
         this.penalty = L2Penalty.of(network, l2);
         this.mean = new float[network.parameterCount()];

@@ -17,7 +17,6 @@ import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.TensorOptions;
 import org.bytedeco.pytorch.global.torch.MemoryFormat;
 import org.quorumsgd.config.CpuConvolution;
-import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.network.Architecture;
@@ -37,7 +36,7 @@ final class TorchModel implements AutoCloseable {
     private final Input.Floats dense;
     private final DeviceMemory memory;
     private final Arithmetic arithmetic;
-    private final TensorLayout layout;
+
     private final List<Pointer> kept = new ArrayList<>();
     private final Tensor parameters;
     private final Tensor gradient;
@@ -45,14 +44,13 @@ final class TorchModel implements AutoCloseable {
     private final List<List<Tensor>> blocks = new ArrayList<>();
     private final List<Backpropagation.Trained> trained = new ArrayList<>();
 
-    TorchModel(Architecture network, Arithmetic arithmetic, TensorLayout layout, DeviceMemory memory) {
+    TorchModel(Architecture network, Arithmetic arithmetic, DeviceMemory memory) {
         this.network = network;
         this.layers = Shortcuts.poolingFirst(network.layers());
         this.inPlace = Shortcuts.inPlace(layers);
         this.dense = Input.dense(network.inputs());
         this.memory = memory;
         this.arithmetic = arithmetic;
-        this.layout = layout;
 
         try (PointerScope passing = new PointerScope()) {
             TensorOptions options = memory.options(arithmetic.parameters);
@@ -102,7 +100,7 @@ final class TorchModel implements AutoCloseable {
 
     /** Of a pass. */
     FirstPasses.Shape shape(FirstPasses.Direction direction, int batch, boolean winograd) {
-        return new FirstPasses.Shape(List.of(network, arithmetic, layout, winograd), direction, batch);
+        return new FirstPasses.Shape(List.of(network, arithmetic, winograd), direction, batch);
     }
 
     /** Takes over parameters, shape (n,), and statistics, shape (m,). Outside of gradients. */
@@ -127,7 +125,7 @@ final class TorchModel implements AutoCloseable {
 
     /** With one channel both layouts are the same memory, and libtorch goes by the strides, which {@code contiguous} would not change. */
     private Tensor channelsLast(Tensor images) {
-        return dense.shape().get(0) == 1 && layout == TensorLayout.CHANNELS_LAST
+        return dense.shape().get(0) == 1
                 ? images.squeeze(1).unsqueeze(3).permute(0, 3, 1, 2)
                 : images.contiguous(MemoryFormat.ChannelsLast);
     }

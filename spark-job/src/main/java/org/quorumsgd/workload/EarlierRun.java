@@ -1,20 +1,21 @@
 package org.quorumsgd.workload;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.SplitBy;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.model.SavedRun;
-import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.reading.Precedent;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.split.TableSplit;
@@ -58,9 +59,7 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
 
     private static EarlierRun of(Configuration configuration, SavedRun named) throws IOException {
         SavedRun first = named.firstRun(List.of());
-        if (!configuration.behaviour().has(BehaviourChange.ONE_DELIVERED_MODEL)) {
-            return of(named.configuration().value(Keys.SELECTION_REFIT) ? first : named);
-        }
+
         SavedRun last = named.continuedRun();
         if (configuration.value(Keys.SELECTION_REFIT)
                 || last.directory().path().equals(first.directory().path())) {
@@ -82,10 +81,19 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
                 && configuration.value(Keys.DATA_SPLIT_COLUMN).isEmpty();
     }
 
-    /** Returns how a warm start reads the columns. The type of one that was empty is detected anew. */
-    Optional<TableReading> reading(Behaviour behaviour) {
-        return run.reading()
-                .map(all -> behaviour.has(BehaviourChange.EMPTY_COLUMN_TYPES) ? all.without(run.emptyColumns()) : all);
+    /** Returns how a warm start reads and splits its table. The type of a column that was empty is detected anew. */
+    Precedent precedent() {
+        return Precedent.inherited(run.reading().map(all -> all.without(run.emptyColumns())), split);
+    }
+
+    /** Returns the SHA-256 of its model and of any preparation, by their paths below {@code start.from}. */
+    Map<String, String> sha256(Configuration later) {
+        Map<String, String> sha256 = new LinkedHashMap<>();
+        Stream.concat(
+                        Stream.of(run.card().file()),
+                        Stream.ofNullable(run.preparation()).map(any -> Preprocessing.FILE))
+                .forEach(file -> sha256.put(later.value(Keys.START_FROM).orElseThrow() + "/" + file, run.sha256(file)));
+        return sha256;
     }
 
     /** Returns whether the earlier model has the layers, the constraints, the loss and the labels of a configuration. */

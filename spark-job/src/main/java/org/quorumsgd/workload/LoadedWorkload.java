@@ -1,5 +1,6 @@
 package org.quorumsgd.workload;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +12,10 @@ import org.quorumsgd.agent.Problem;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.model.ModelWriter;
+import org.quorumsgd.model.RecordedTable;
+import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.run.SeenRows;
+import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.task.Task;
 import org.quorumsgd.vector.Vector;
 
@@ -21,24 +26,43 @@ import org.quorumsgd.vector.Vector;
  * @param modelFiles gives what writes each file of the model, by the file's name, from the task as it was calibrated
  * @param comparison measures what theory predicts; none where no theory is exact
  * @param warnings those that only partitioning the data has shown
+ * @param decisions the {@link RecordedTable}, in the order in which they are written
+ * @param recordsSha256 of a table as the agents hold it; see {@link org.quorumsgd.config.Quirk#HASHED_RECORDS}
  */
 public record LoadedWorkload(
         Problem problem,
         Map<String, String> dataSha256,
         Function<Optional<Task>, Map<String, ModelWriter>> modelFiles,
         Optional<Supplier<Comparison>> comparison,
-        List<String> warnings) {
+        List<String> warnings,
+        Map<String, byte[]> decisions,
+        String recordsSha256) {
     /** Makes a workload whose model files need no calibration. */
     LoadedWorkload(
             Problem problem,
             Map<String, String> dataSha256,
             Map<String, ModelWriter> modelFiles,
             Optional<Supplier<Comparison>> comparison) {
-        this(problem, dataSha256, task -> modelFiles, comparison, List.of());
+        this(problem, dataSha256, task -> modelFiles, comparison, List.of(), Map.of(), "");
     }
 
     public LoadedWorkload {
         dataSha256 = Collections.unmodifiableMap(new LinkedHashMap<>(dataSha256));
+    }
+
+    /** Returns the files that every run on a table begins with. */
+    static Map<String, byte[]> decisions(SplitRule split, SeenRows seen, TableReading reading) {
+        Map<String, byte[]> files = new LinkedHashMap<>();
+        files.put(SplitRule.FILE, split.toJson());
+        files.put(SeenRows.FILE, seen.toJson());
+        files.put(TableReading.NAME, reading.toJson().getBytes(StandardCharsets.UTF_8));
+        return files;
+    }
+
+    static Map<String, ModelWriter> writers(Map<String, byte[]> files) {
+        Map<String, ModelWriter> writers = new LinkedHashMap<>();
+        files.forEach((name, content) -> writers.put(name, (out, parameters, statistics) -> out.write(content)));
+        return writers;
     }
 
     /** Returns what the model predicts, or nothing if the problem has no examples. */

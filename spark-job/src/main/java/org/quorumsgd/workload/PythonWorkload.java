@@ -1,7 +1,6 @@
 package org.quorumsgd.workload;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +16,6 @@ import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.arrow.ArrowPartitions;
 import org.quorumsgd.arrow.ArrowTable;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
@@ -31,6 +29,7 @@ import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.ModelWriter;
+import org.quorumsgd.model.RecordedTable;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.python.Delivery;
 import org.quorumsgd.python.Interpreter;
@@ -41,7 +40,7 @@ import org.quorumsgd.python.PythonProblem;
 import org.quorumsgd.python.Scheduler;
 import org.quorumsgd.python.Trial;
 import org.quorumsgd.quorum.Merging;
-import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.reading.Precedent;
 import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.resources.SparkSettings;
 import org.quorumsgd.run.Manifest;
@@ -78,20 +77,22 @@ record PythonWorkload(
     private static final String HIDDEN_STATE = "the same minibatch gave two different gradients or predictions";
 
     /** Counts the table's rows and tries the model, each once for all runs of a command. */
-    static PythonWorkload prepare(Configuration given, org.apache.hadoop.conf.Configuration hadoop) {
+    static PythonWorkload prepare(
+            Configuration given, org.apache.hadoop.conf.Configuration hadoop, Optional<RecordedTable> recorded) {
         PythonCode code = PythonCode.read(given, hadoop);
         Optional<EarlierRun> from = EarlierRun.of(given, hadoop);
         Optional<SavedRun> earlier = from.map(EarlierRun::run);
-        Optional<TableReading> reading = earlier.flatMap(SavedRun::reading);
-        Optional<SplitRule> split = from.flatMap(EarlierRun::split);
+        Precedent precedent = recorded.map(RecordedTable::own)
+                .or(() -> from.map(EarlierRun::precedent))
+                .orElse(Precedent.NONE);
         return TableSession.with(session -> {
-            List<Object> look = List.of(TablePlan.of(given), reading, split);
+            List<Object> look = List.of(TablePlan.of(given), precedent);
 
             JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
             Interpreter interpreter = Interpreter.of(context.sc(), given).importing(code);
             ArrowTable table = TABLES.get(hadoop, look, keys -> {
                 Trial.importAhead(context, given, interpreter);
-                return new ArrowTable(session, given, reading, split);
+                return new ArrowTable(session, given, precedent);
             });
             context.setJobDescription("quorum · trying the Python model");
             Trial trial = TRIALS.get(
@@ -115,9 +116,7 @@ record PythonWorkload(
             check(configuration, table, trial.findings());
             RunLength length = RunLength.of(configuration, table.trainingRows());
             long steps = length.plannedSteps(configuration);
-            double epochSteps = configuration.behaviour().has(BehaviourChange.EXACT_EPOCHS)
-                    ? 1 / length.epochs(1)
-                    : length.steps(1);
+            double epochSteps = 1 / length.epochs(1);
             Scheduler scheduler = configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON
                     ? Scheduler.of(context, interpreter, configuration, trial, steps, epochSteps)
                     : Scheduler.none(steps, epochSteps);
@@ -130,12 +129,9 @@ record PythonWorkload(
                     Optional.ofNullable(scheduler.onPlateau())
                             .map(own -> PlateauScheduler.of(
                                     own, configuration, trial.findings().metricNames(), table.validationRows())),
-                    earlier.map(run -> Map.of(
-                                    given.value(Keys.START_FROM).orElseThrow() + "/"
-                                            + run.card().file(),
-                                    run.sha256(run.card().file())))
-                            .orElse(Map.of()),
-                    from.map(run -> run.leaks(table.fittedSplit(), SeenRows.UNKNOWN))
+                    from.map(run -> run.sha256(given)).orElse(Map.of()),
+                    recorded.map(files -> EarlierRun.Leaks.none(files.seenRows()))
+                            .or(() -> from.map(run -> run.leaks(table.fittedSplit(), SeenRows.UNKNOWN)))
                             .orElse(EarlierRun.Leaks.none(SeenRows.UNKNOWN)),
                     hadoop);
         });
@@ -207,14 +203,13 @@ record PythonWorkload(
 
     /** Another PyTorch may round differently. */
     @Override
-    public Workload asRecordedIn(Manifest manifest) {
+    public void checkVersions(Manifest manifest) {
         String before = manifest.versions().get("pytorch");
         String now = versions().get("pytorch");
         if (configuration.value(Keys.PYTHON_REPRODUCIBLE) && !Objects.equals(before, now)) {
             throw InvalidInputException.of("Invalid version of PyTorch: " + now + " (expected " + before
                     + ", as in the earlier run; python.reproducible = false allows another)");
         }
-        return this;
     }
 
     @Override
@@ -327,9 +322,7 @@ record PythonWorkload(
 
     @Override
     public boolean computesMetrics() {
-        return trial.findings().hasMetrics()
-                && hasValidationData()
-                && configuration.behaviour().has(BehaviourChange.PYTHON_METRICS);
+        return trial.findings().hasMetrics() && hasValidationData();
     }
 
     @Override
@@ -350,6 +343,18 @@ record PythonWorkload(
     @Override
     public Map<String, String> dataChecksums() {
         return Map.of(Manifest.ROWS, Long.toHexString(table.checksum()));
+    }
+
+    @Override
+    public Map<String, String> tableSha256() {
+        Map<String, String> sha256 = new LinkedHashMap<>();
+        sha256.put(TableWorkload.name(configuration), table.sha256());
+        sha256.put(
+                "the model's shapes and frozen values",
+                trial.findings().layout().sha256());
+        sha256.putAll(earlierSha256);
+        plateauScheduler.ifPresent(own -> own.addTo(sha256));
+        return sha256;
     }
 
     @Override
@@ -496,25 +501,16 @@ record PythonWorkload(
                 hadoop,
                 List.of(table, agents, scratch),
                 keys -> table.partition(session, agents, HadoopFiles.of(context.hadoopConfiguration()), scratch));
-        Map<String, String> sha256 = new LinkedHashMap<>();
-        sha256.put(TableWorkload.name(configuration), rows.sha256());
-        sha256.put(
-                "the model's shapes and frozen values",
-                trial.findings().layout().sha256());
-        sha256.putAll(earlierSha256);
-        plateauScheduler.ifPresent(own -> own.addTo(sha256));
-        Map<String, ModelWriter> files = new LinkedHashMap<>();
-        byte[] reading = table.reading().toJson().getBytes(StandardCharsets.UTF_8);
-        byte[] split = table.split().toJson();
-        byte[] seen = leaks.seen().toJson();
-        files.put(SeenRows.FILE, (out, parameters, statistics) -> out.write(seen));
-        files.put(SplitRule.FILE, (out, parameters, statistics) -> out.write(split));
-        files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
+        Map<String, byte[]> decisions = LoadedWorkload.decisions(table.split(), leaks.seen(), table.reading());
+        Map<String, ModelWriter> files = LoadedWorkload.writers(decisions);
         files.putAll(trial.model().files());
         return new LoadedWorkload(
                 new PythonProblem(configuration, interpreter, trial, scheduler, rows).checked(),
-                sha256,
-                files,
-                Optional.empty());
+                tableSha256(),
+                task -> files,
+                Optional.empty(),
+                List.of(),
+                decisions,
+                rows.sha256());
     }
 }

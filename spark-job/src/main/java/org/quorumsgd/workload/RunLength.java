@@ -2,7 +2,6 @@ package org.quorumsgd.workload;
 
 import java.util.List;
 import java.util.Optional;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PeriodRule;
@@ -67,10 +66,7 @@ public record RunLength(long trainingImages, long imagesPerStep, Period period) 
         if (configuration.steersGain()) {
             return Optional.of(GainSteering.limited(steering));
         }
-        return Optional.of(
-                configuration.behaviour().has(BehaviourChange.FEWER_STEERED_ROUNDS)
-                        ? steering.withFewRounds()
-                        : steering);
+        return Optional.of(steering.withFewRounds());
     }
 
     /**

@@ -15,7 +15,6 @@ import org.quorumsgd.config.GroupVariant;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
-import org.quorumsgd.config.Secrets;
 import org.quorumsgd.config.TableSize;
 import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -26,16 +25,15 @@ import org.quorumsgd.learning.MonotoneNetwork;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.VariedNetwork;
 import org.quorumsgd.model.ModelWriter;
+import org.quorumsgd.model.RecordedTable;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.MonotoneWeights;
 import org.quorumsgd.predict.Background;
 import org.quorumsgd.predict.Members;
 import org.quorumsgd.predict.Population;
-import org.quorumsgd.reading.TableReading;
-import org.quorumsgd.run.Manifest;
+import org.quorumsgd.reading.Precedent;
 import org.quorumsgd.run.MissingShares;
-import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.selection.SelectionFigure;
@@ -48,7 +46,7 @@ import org.quorumsgd.table.select.TablePlan;
 /**
  * A network on the rows of a table.
  *
- * @param earlierSha256 the SHA-256 of the preprocessing that a warm start continues, by its path
+ * @param earlierSha256 the SHA-256 of the files that a warm start continues, by their paths
  * @param hadoop the command's
  */
 record TableWorkload(
@@ -63,15 +61,28 @@ record TableWorkload(
     private static final PerCommand<List<Object>, TablePartitioner.Dealt> DEALT = new PerCommand<>();
 
     /** Looks at the table, once for all runs of a command, in the Spark application that is there, or in one for the look alone. */
-    static TableWorkload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
-        Optional<EarlierRun> earlier = EarlierRun.of(configuration, hadoop);
-        Optional<TableReading> reading = earlier.flatMap(run -> run.reading(configuration.behaviour()));
-        Optional<SplitRule> split = earlier.flatMap(EarlierRun::split);
+    static TableWorkload prepare(
+            Configuration configuration,
+            org.apache.hadoop.conf.Configuration hadoop,
+            Optional<RecordedTable> recorded) {
+        Precedent precedent = recorded.map(RecordedTable::own)
+                .or(() -> EarlierRun.of(configuration, hadoop).map(EarlierRun::precedent))
+                .orElse(Precedent.NONE);
+        List<String> fitted =
+                recorded.stream().map(files -> files.sha256(Preprocessing.FILE)).toList();
         TableData look = LOOKS.get(
                 hadoop,
-                List.of(TablePlan.of(configuration), reading, split),
-                keys -> TableSession.with(session -> TableData.open(session, configuration, reading, split)));
-        return of(configuration, look, hadoop);
+                List.of(TablePlan.of(configuration), precedent, fitted),
+                keys -> TableSession.with(session -> TableData.open(
+                        session, configuration, precedent, recorded.flatMap(RecordedTable::preparation))));
+        TableWorkload planned = of(configuration, look, hadoop);
+        return recorded.map(planned::begun).orElse(planned);
+    }
+
+    /** Whether its held-out rows are unseen was decided, and told, when the run began. */
+    private TableWorkload begun(RecordedTable recorded) {
+        return new TableWorkload(
+                configuration, table, network, earlierSha256, EarlierRun.Leaks.none(recorded.seenRows()), hadoop);
     }
 
     static TableWorkload of(Configuration given, TableData scanned, org.apache.hadoop.conf.Configuration hadoop) {
@@ -108,14 +119,14 @@ record TableWorkload(
         TableData continued = table.continuing(earlier);
         ChangedColumns changes = continued.changes();
         ChosenNetwork network = ChosenNetwork.of(configuration, continued.inputs(), continued.loss(), hadoop);
-        String path = configuration.value(Keys.START_FROM).orElseThrow() + "/" + Preprocessing.FILE;
+
         return new TableWorkload(
                 configuration,
                 continued,
                 changes.areMost()
                         ? network
                         : network.started(run, changes.remembered(earlier), continued.preprocessing()),
-                Map.of(path, run.sha256(Preprocessing.FILE)),
+                from.orElseThrow().sha256(configuration),
                 from.orElseThrow().leaks(table.fittedSplit(), table.seenRows()),
                 hadoop);
     }
@@ -150,17 +161,19 @@ record TableWorkload(
                 configuration,
                 table,
                 network.started(table.classes(), hadoop),
-                Map.of(),
+                EarlierRun.of(configuration, hadoop)
+                        .map(from -> from.sha256(configuration))
+                        .orElse(Map.of()),
                 EarlierRun.Leaks.none(table.seenRows()),
                 hadoop);
     }
 
-    /** Earlier versions copied whole arrays in a warm start, and their manifests do not name the earlier preprocessing. */
     @Override
-    public Workload asRecordedIn(Manifest manifest) {
-        boolean recorded =
-                earlierSha256.keySet().stream().map(Secrets::masked).allMatch(manifest.dataSha256()::containsKey);
-        return recorded ? this : byArrays(configuration, table.withoutEarlier(), hadoop);
+    public Map<String, String> tableSha256() {
+        Map<String, String> sha256 = new LinkedHashMap<>(Map.of(name(), table.sha256()));
+        sha256.putAll(network.model().sha256());
+        sha256.putAll(earlierSha256);
+        return sha256;
     }
 
     @Override
@@ -282,7 +295,7 @@ record TableWorkload(
         SparkSession session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
         TablePartitioner.Dealt dealt = DEALT.get(
                 hadoop,
-                List.of(table.plan(), configuration.value(Keys.AGENTS), scratch, earlierSha256),
+                List.of(table.plan(), configuration.value(Keys.AGENTS), scratch, earlierSha256, table.recorded()),
                 keys -> table.deal(session, HadoopFiles.of(context.hadoopConfiguration()), scratch));
         LearningProblem problem = new LearningProblem(
                 trained(),
@@ -290,17 +303,15 @@ record TableWorkload(
                 table.loss(),
                 configuration.value(Keys.EVALUATION_BATCH_SIZE),
                 configuration.value(Keys.PROBE_BATCH_SIZE));
-        Map<String, String> sha256 = new LinkedHashMap<>();
-        sha256.put(name(), dealt.sha256());
-        sha256.putAll(network.sha256());
-        sha256.putAll(earlierSha256);
         Preprocessing trained = dealt.table().preprocessing();
         return new LoadedWorkload(
                 problem,
-                sha256,
+                tableSha256(),
                 task -> files(trained.with(task.orElseThrow()), dealt.population()),
                 Optional.empty(),
-                dealt.warnings());
+                dealt.warnings(),
+                decisions(trained),
+                dealt.sha256());
     }
 
     /** A warm start's members keep the encodings that they have. */
@@ -331,20 +342,17 @@ record TableWorkload(
         return network.model().description().flatMap(layers -> MonotoneWeights.of(layers, table.preprocessing()));
     }
 
+    private Map<String, byte[]> decisions(Preprocessing preprocessing) {
+        Map<String, byte[]> files = LoadedWorkload.decisions(table.split(), leaks.seen(), table.reading());
+        files.put(MissingShares.FILE, table.missingShares().toJson());
+        files.put(Preprocessing.FILE, preprocessing.toJson().getBytes(StandardCharsets.UTF_8));
+        return files;
+    }
+
     private Map<String, ModelWriter> files(Preprocessing preprocessing, Population population) {
-        byte[] preparation = preprocessing.toJson().getBytes(StandardCharsets.UTF_8);
-        byte[] reading = table.reading().toJson().getBytes(StandardCharsets.UTF_8);
-        Map<String, ModelWriter> files = new LinkedHashMap<>();
-        byte[] split = table.split().toJson();
-        files.put(SplitRule.FILE, (out, parameters, statistics) -> out.write(split));
-        byte[] seen = leaks.seen().toJson();
-        files.put(SeenRows.FILE, (out, parameters, statistics) -> out.write(seen));
-        byte[] missing = table.missingShares().toJson();
-        files.put(MissingShares.FILE, (out, parameters, statistics) -> out.write(missing));
-        files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
-        files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
+        Map<String, ModelWriter> files = LoadedWorkload.writers(decisions(preprocessing));
         Optional<MonotoneWeights> constraints = constraints();
-        if (table.plan().derives() && !population.records().isEmpty()) {
+        if (table.plan().binned() && !population.records().isEmpty()) {
             ModelWriter background = background(preprocessing, population);
             files.put(Background.FILE, constraints.map(background::under).orElse(background));
         }

@@ -15,6 +15,7 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.ModelFamily;
+import org.quorumsgd.model.RecordedTable;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.SplitRule;
@@ -32,16 +33,22 @@ public interface Workload {
      * @throws InvalidInputException with every problem of data and model
      */
     static Workload prepare(Configuration given, org.apache.hadoop.conf.Configuration hadoop) {
+        return prepare(given, hadoop, Optional.empty());
+    }
+
+    /** Does the same for a run that may have recorded how it prepares its table. */
+    static Workload prepare(
+            Configuration given, org.apache.hadoop.conf.Configuration hadoop, Optional<RecordedTable> recorded) {
         Configuration configuration = given.withRuleLoaded();
         if (configuration.value(Keys.PROBLEM) == ProblemName.IMAGES
                 && configuration.value(Keys.MODEL_PYTHON).isPresent()) {
-            return PythonWorkload.prepare(configuration, hadoop);
+            return PythonWorkload.prepare(configuration, hadoop, recorded);
         }
         return switch (configuration.value(Keys.PROBLEM)) {
             case IMAGES -> {
                 ModelFamily.of(configuration).requireBackend(configuration);
                 yield configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
-                        ? TableWorkload.prepare(configuration, hadoop)
+                        ? TableWorkload.prepare(configuration, hadoop, recorded)
                         : ImageWorkload.prepare(configuration, hadoop);
             }
             case QUADRATIC -> new QuadraticWorkload(configuration);
@@ -72,6 +79,11 @@ public interface Workload {
 
     /** Returns the checksums of a table, by their names in {@link Manifest#dataChecksums}. */
     default Map<String, String> dataChecksums() {
+        return Map.of();
+    }
+
+    /** Returns the entries of {@link Manifest#dataSha256} if the data are a table, which need not be loaded for that. Its own is the first. */
+    default Map<String, String> tableSha256() {
         return Map.of();
     }
 
@@ -209,10 +221,8 @@ public interface Workload {
         return List.of();
     }
 
-    /** Returns this workload as the version that wrote a manifest set it up, to resume or replay that run. */
-    default Workload asRecordedIn(Manifest manifest) {
-        return this;
-    }
+    /** @throws InvalidInputException if other libraries would give another result than in the run that is resumed or replayed */
+    default void checkVersions(Manifest manifest) {}
 
     /** Records what the user's own code computes. */
     default void recordFunctions(RunDirectory run) throws IOException {}

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.reading.Precedent;
 import org.quorumsgd.reading.Sources;
 
 final class ArrowTableTest {
@@ -21,14 +21,14 @@ final class ArrowTableTest {
         Configuration configuration =
                 Sources.configuration(train, "data { validation-fraction = 0, test-path = \"" + test + "\" }");
         try (SparkSession session = Sources.session()) {
-            assertThat(new ArrowTable(session, configuration, Optional.empty(), Optional.empty())
+            assertThat(new ArrowTable(session, configuration, Precedent.NONE)
                             .test()
                             .toJSON()
                             .first())
                     .isEqualTo("{\"label\":0,\"price\":14}");
 
             Files.writeString(test, "price,label\n14.9,0\n");
-            assertThatThrownBy(() -> new ArrowTable(session, configuration, Optional.empty(), Optional.empty()))
+            assertThatThrownBy(() -> new ArrowTable(session, configuration, Precedent.NONE))
                     .hasMessage("Invalid value of column price in data.test-path: 14.9 (expected a whole number of the"
                             + " type bigint, as in the training rows; data.split-column gives all rows one type)");
         }

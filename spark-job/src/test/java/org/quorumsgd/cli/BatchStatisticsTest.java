@@ -115,17 +115,6 @@ final class BatchStatisticsTest {
         }
     }
 
-    /** A resume leaves the run of an earlier release like the first one here, with the former value in its manifest. */
-    @Test
-    void theRemainingRunsOfABatchKeepTheOrderOfThoseThatHaveBegun() throws IOException {
-        List<String> batch = List.of("batch", path("run.conf"), "--out", path(""), "--run-id=batch", "--set=rounds=5");
-        succeeded(run(batch, "--set=batch.grid.seed=[1]", "--set=evaluation.order=stored"));
-        succeeded(run(batch, "--set=batch.grid.seed=[1,2]", "--resume"));
-
-        assertThat(new RunFiles(directory.resolve("batch/seed=2")).manifest().readingOverrides())
-                .containsExactly("data.decoding=viewer", "evaluation.order=stored");
-    }
-
     @Test
     void aRunWhoseManifestLacksTheOrderResumesInTheStoredOne() throws IOException, InterruptedException {
         RunFiles earlier = new RunFiles(directory.resolve("earlier"));
@@ -135,6 +124,7 @@ final class BatchStatisticsTest {
         Path file = directory.resolve("earlier/manifest.json");
         ObjectNode manifest = (ObjectNode) json.readTree(file.toFile());
         ((ObjectNode) manifest.at("/configuration/evaluation")).remove("order");
+        manifest.remove("format");
         json.writeValue(file.toFile(), manifest);
         Files.deleteIfExists(directory.resolve("earlier/.manifest.json.crc"));
 

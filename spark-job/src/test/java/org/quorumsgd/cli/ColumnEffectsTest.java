@@ -78,7 +78,7 @@ final class ColumnEffectsTest {
                     "",
                     runs.getInputStream(runs.getEntry("whole/prices/evaluation.json"))
                             .readAllBytes());
-            assertThat(report.version()).isOne();
+            assertThat(report.metrics()).isNotEmpty();
             assertThat(report.effects()).isNull();
         }
     }

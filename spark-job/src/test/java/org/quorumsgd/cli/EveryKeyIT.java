@@ -28,7 +28,7 @@ import org.quorumsgd.config.Keys;
 final class EveryKeyIT {
     /** They show only in the time, in the memory, in which files there are, or after a fault. */
     private static final String UNSEEN =
-            "name|behaviour|placement|time-limit-seconds|gradient.prefetch|(checkpoint|lineage|deadline|output)\\..*";
+            "name|placement|time-limit-seconds|gradient.prefetch|(checkpoint|lineage|deadline|output)\\..*";
 
     private static final String SHORT = "agents = 2, batch-size = 16, epochs = 2, learning-rate.initial = 0.05, ";
     private static final String PENGUINS = "data { path = \"" + JobProcess.REPOSITORY.resolve("examples/penguins.csv")
@@ -116,7 +116,7 @@ final class EveryKeyIT {
         for (Key<?> key : Keys.all()) {
             Optional<String> setting = other(file, base, key);
             if (setting.isPresent()
-                    && !key.name().matches(kind == Kind.SIMULATION ? "name|behaviour|output\\..*" : UNSEEN)
+                    && !key.name().matches(kind == Kind.SIMULATION ? "name|output\\..*" : UNSEEN)
                     && !key.name().matches(kind.alike)
                     && ConfigurationLoader.fromFile(file, List.of(setting.get())).warnings().stream()
                             .noneMatch(warning -> warning.startsWith(key + " has no effect"))

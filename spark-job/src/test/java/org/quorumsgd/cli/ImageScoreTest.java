@@ -219,7 +219,8 @@ final class ImageScoreTest {
                 run.hadoop(),
                 run.configuration(),
                 ModelCard.fromJson("model.json", json.writeValueAsBytes(card)),
-                null));
+                null,
+                run.quirks()));
 
         assertThatThrownBy(() -> scored(small.read(session, new Table(idx.toString()), "idx", false, note -> {})))
                 .isInstanceOf(InvalidInputException.class)

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import sun.misc.Signal;
 
@@ -15,8 +16,12 @@ public record InProcess(int exitCode, List<String> out, List<String> err) {
         return runOn("local[2]", arguments);
     }
 
-    /** What spark-submit would set stands in system properties while the command runs. */
     public static InProcess runOn(String master, String... arguments) {
+        return of(master, () -> Quorum.execute(arguments));
+    }
+
+    /** What spark-submit would set stands in system properties while the command runs. */
+    static InProcess of(String master, IntSupplier command) {
         Map<String, String> settings = Map.of(
                 "spark.master", master,
                 "spark.ui.enabled", "false",
@@ -30,7 +35,7 @@ public record InProcess(int exitCode, List<String> out, List<String> err) {
         System.setOut(new PrintStream(outBytes, true, UTF_8));
         System.setErr(new PrintStream(errBytes, true, UTF_8));
         try {
-            int code = Quorum.execute(arguments);
+            int code = command.getAsInt();
             return new InProcess(code, lines(outBytes), lines(errBytes));
         } finally {
             System.setOut(out);

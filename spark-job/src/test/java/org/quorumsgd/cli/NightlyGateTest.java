@@ -342,8 +342,8 @@ final class NightlyGateTest {
     void aNightWithoutAGateIsComparedWithAndOneThatWasKilledBeforeItIsSkipped() throws IOException {
         String settings = "model.loss = squared, data.time-column = day";
         export(1000, SOLD);
-        night(1, 0, settings, "--set=behaviour=3");
-        assertThat(run(1).resolve("gate.json")).doesNotExist();
+        night(1, 0, settings);
+        Files.delete(run(1).resolve("gate.json"));
         export(1020, i -> SOLD.apply(i) + "00");
         assertThat(night(2, 1, settings)).contains("the last good model of label has an error of");
         export(1040, SOLD);

@@ -420,8 +420,8 @@ final class ObjectivesTest {
     }
 
     @Test
-    void onlyTheTrainingRowsOfANewRunDecideOnTheFloor() throws IOException {
-        assertThat(hasFloor("former", "test", "behaviour = 2")).isFalse();
+    void onlyTheTrainingRowsDecideOnTheFloor() throws IOException {
+
         assertThat(hasFloor("cold", "validation", "")).isTrue();
         assertThat(hasFloor("warm", "train", "start.from = \"" + directory.resolve("cold") + "\""))
                 .isFalse();

@@ -45,6 +45,7 @@ final class OtherProcessorTest {
         ObjectNode earlier = (ObjectNode) json.readTree(run.bytes("manifest.json"));
         earlier.putObject("computing").put("processor", "AMD Phenom II, family 16 model 4, sse4_1");
         ((ObjectNode) earlier.get("configuration")).remove("shuffle");
+        earlier.remove("format");
         json.writeValue(run.directory().resolve("manifest.json").toFile(), earlier);
 
         InProcess resumed = train(rounds + 2);

@@ -37,7 +37,6 @@ final class PlanningTest {
                         "check", "--brief", training.configuration().toString())
                 .out();
         training.run("run");
-        training.run("earlier", "--set=behaviour=4");
 
         List<ChosenSetting> recorded = training.files("run").manifest().choices();
         assertThat(recorded).extracting(ChosenSetting::key).contains("batch-size", "placement");
@@ -45,7 +44,6 @@ final class PlanningTest {
         assertThat(printed)
                 .containsSequence(
                         ChosenSetting.render(recorded).indent(2).lines().toList());
-        assertThat(directory.resolve("earlier/manifest.json")).content().doesNotContain("choices");
     }
 
     @Test

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.run.Summary;
 
 /**
@@ -207,7 +206,7 @@ final class ReleasedRunsTest {
                 "--run-id=" + name);
 
         assertThat(trained.exitCode()).as("%s", trained).isZero();
-        assertThat(new RunFiles(warm).manifest().configuration()).containsEntry("behaviour", Behaviour.LATEST.number());
+
         List<String> inherited = testLabels(warm);
         assertThat(testLabels(earlier)).hasSize(inherited.size() + weightless).containsSubsequence(inherited);
     }

@@ -305,14 +305,12 @@ final class ScoreWarningsTest {
         assertThat(score(run, data, STRICT, "--exempt=prediction").exitCode()).isZero();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void onlyANewRunWarnsOfMissingAndEqualPredictions(int behaviour) throws IOException {
-        Path run = runs.resolve("offset" + behaviour);
+    @Test
+    void missingAndEqualPredictionsAreWarnedOf() throws IOException {
+        Path run = runs.resolve("offset");
         train(
-                "offset" + behaviour,
-                "behaviour = " + behaviour
-                        + ", agents = 2, rounds = 2, model { preset = table, hidden = [4], loss = poisson }, data { path = \""
+                "offset",
+                "agents = 2, rounds = 2, model { preset = table, hidden = [4], loss = poisson }, data { path = \""
                         + runs.resolve("train.csv")
                         + "\", label-column = sold, exposure-column = price, features = [shop] }");
 
@@ -323,13 +321,10 @@ final class ScoreWarningsTest {
                                 600,
                                 15,
                                 Map.of("price", i -> i % 5 == 0 ? "" : 7.5 + i % 7))))
-                .isEqualTo(
-                        behaviour == 5
-                                ? List.of()
-                                : List.of("column price is missing in 3 rows, for which there is no prediction"));
+                .containsExactly("column price is missing in 3 rows, for which there is no prediction");
         assertThat(score(run, later(Map.of("price", i -> 10.5, "shop", i -> "s1")), STRICT, "--exempt=shop")
                         .exitCode())
-                .isEqualTo(behaviour == 5 ? 0 : 2);
+                .isEqualTo(2);
     }
 
     @ParameterizedTest

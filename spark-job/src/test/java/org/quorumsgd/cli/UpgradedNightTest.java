@@ -34,6 +34,7 @@ final class UpgradedNightTest {
         for (String run : List.of("seed=1", "seed=2")) {
             Path manifest = directory.resolve("n-2026-11-20/" + run + "/manifest.json");
             replace(manifest, "\"order\" ?: \"shuffled\",", "");
+            replace(manifest, "\"format\" ?: 2,", "");
         }
         assertThat(night("2026-11-21")).contains("evaluation.order: stored -> shuffled");
     }

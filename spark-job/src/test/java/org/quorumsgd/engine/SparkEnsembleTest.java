@@ -76,7 +76,7 @@ public final class SparkEnsembleTest {
             RULES.learningRate(),
             GradientClip.NONE,
             WeightDecay.NONE,
-            new Compression(Quantizer.INT8, 0.1, true));
+            new Compression(Quantizer.INT8, 0.1));
     private static final Gains GAINS = new EqualGains(new ConstantSchedule(0.5));
     private static final QuorumRules QSGD = QuorumRules.of(GAINS, new InstantMean());
 

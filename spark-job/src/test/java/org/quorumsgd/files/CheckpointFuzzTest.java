@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ import org.quorumsgd.vector.Vector;
 class CheckpointFuzzTest {
     private static final long MOST_BYTES = 32 << 20;
     private static final Configuration HADOOP = new Configuration();
-    private static final String EXPERIMENT = "e".repeat(64);
+    private static final Instant START = Instant.parse("2026-02-03T04:05:06.789Z");
     private static final AgentState AGENT =
             new AgentState(0, 14, HeapVector.of(1, 2, 3), HeapVector.of(4, 5, 6), HeapVector.of());
     private static final LoopState STATE = new LoopState(
@@ -69,7 +70,7 @@ class CheckpointFuzzTest {
     @BeforeEach
     void writeACheckpoint() throws Exception {
         run = RunDirectory.create(HADOOP, parent.toString(), "run");
-        Checkpoints checkpoints = run.checkpoints(EXPERIMENT, 2);
+        Checkpoints checkpoints = run.checkpoints(START, 2);
         String begun = checkpoints.begin(7);
         Map<String, String> hashes = new TreeMap<>(AgentStateFiles.write(HADOOP, begun, AGENT));
         checkpoints.commit(begun, 14, STATE, Selection.START, hashes, Map.of());
@@ -92,7 +93,7 @@ class CheckpointFuzzTest {
             for (int i = 0; i < files.size(); i++) {
                 Files.write(files.get(i), i == damaged ? input : good.get(i));
             }
-            Optional<Checkpoint> found = run.checkpoints(EXPERIMENT, 2).newestIntact(Verifier.NONE);
+            Optional<Checkpoint> found = run.checkpoints(START, 2).newestIntact(Verifier.NONE);
             if (found.isEmpty()) {
                 throw InvalidInputException.of("passed over");
             }
@@ -119,8 +120,7 @@ class CheckpointFuzzTest {
         new Fuzzing("state.json", MOST_BYTES, List.of(json)).withstoodBy(input -> {
             CheckpointState read = CheckpointState.fromJson("state.json", input);
             LoopState state = LoopStateFormat.read(read, STATE.quorum(), STATE.average());
-            CheckpointState written =
-                    LoopStateFormat.write(state, read.steps(), read.experimentSha256(), read.vectors(), read.rows());
+            CheckpointState written = LoopStateFormat.write(state, read.steps(), START, read.vectors(), read.rows());
             assertThat(new String(written.toJson(), StandardCharsets.UTF_8)).contains("\"rounds\" : " + read.rounds());
         });
     }
@@ -137,14 +137,12 @@ class CheckpointFuzzTest {
 
     /** What is read is written again as what was read, and means the same. */
     private static void statesAreReadOrRefused(String name, TrainingState good) throws Exception {
-        byte[] json =
-                StateFormat.write(good, 10, EXPERIMENT, Map.of(), Map.of()).toJson();
+        byte[] json = StateFormat.write(good, 10, START, Map.of(), Map.of()).toJson();
         Function<String, Vector> vectors = file -> HeapVector.of(1, 2, 3);
         new Fuzzing(name, MOST_BYTES, List.of(json)).withstoodBy(input -> {
             CheckpointState read = CheckpointState.fromJson("state.json", input);
             TrainingState state = StateFormat.read(read, vectors);
-            CheckpointState written =
-                    StateFormat.write(state, read.steps(), read.experimentSha256(), read.vectors(), read.rows());
+            CheckpointState written = StateFormat.write(state, read.steps(), START, read.vectors(), read.rows());
             CheckpointState again = CheckpointState.fromJson("again", written.toJson());
             assertThat(StateFormat.read(again, vectors).rounds()).isEqualTo(state.rounds());
         });
@@ -174,7 +172,7 @@ class CheckpointFuzzTest {
             })
     void numbersThatNoLoopHasAreRefusedInOneLine(String good, String bad, String line) {
         String json = new String(
-                StateFormat.write(DecentralizedStates.ofARing(), 10, EXPERIMENT, Map.of(), Map.of())
+                StateFormat.write(DecentralizedStates.ofARing(), 10, START, Map.of(), Map.of())
                         .toJson(),
                 StandardCharsets.UTF_8);
         String damaged = json.replaceFirst(good, Matcher.quoteReplacement(bad));

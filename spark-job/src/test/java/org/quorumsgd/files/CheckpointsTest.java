@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -50,7 +51,7 @@ import org.quorumsgd.selection.Selection;
 import org.quorumsgd.vector.HeapVector;
 
 final class CheckpointsTest {
-    private static final String EXPERIMENT = "e".repeat(64);
+    private static final Instant START = Instant.parse("2026-02-03T04:05:06.789Z");
 
     @TempDir
     private Path directory;
@@ -67,7 +68,7 @@ final class CheckpointsTest {
                         new Plateau.State(1.0 / 3, 2, 1),
                         new Plateau.State(Double.MIN_VALUE, 0, 3)),
                 new Judgement(13, List.of(0.1, Double.NaN, Double.POSITIVE_INFINITY)));
-        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
+        Checkpoints checkpoints = run().checkpoints(START, 2);
         checkpoints.commit(checkpoints.begin(state.rounds()), 14, state, Selection.START, Map.of(), Map.of());
         assertThat(checkpoints.newestIntact(Verifier.NONE)).hasValueSatisfying(checkpoint -> {
             assertThat(checkpoint.state()).isEqualTo(state);
@@ -118,7 +119,7 @@ final class CheckpointsTest {
                 Collections.nCopies(3, new AgentMemory(HeapVector.of(1, 2), HeapVector.of(-0f))));
         AsynchronousState written =
                 new AsynchronousState(state.rounds(), server, state.average(), state.agents(), state.time());
-        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
+        Checkpoints checkpoints = run().checkpoints(START, 2);
         checkpoints.commit(checkpoints.begin(written.rounds()), 14, written, Selection.START, Map.of(), Map.of());
         assertThat(checkpoints.newestIntact(Verifier.NONE))
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.state())
@@ -144,7 +145,7 @@ final class CheckpointsTest {
         state.network().inboxes().forEach(parcels::addAll);
         assertThat(parcels).hasSizeLessThan(state.network().underWay().size());
         assertThat(state.network().inboxes()).anyMatch(inbox -> !inbox.isEmpty());
-        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
+        Checkpoints checkpoints = run().checkpoints(START, 2);
         checkpoints.commit(checkpoints.begin(state.rounds()), 14, state, Selection.START, Map.of(), Map.of());
         Path directoryOfState = directory.resolve("run/checkpoints/round-000000005");
         try (Stream<Path> files = Files.list(directoryOfState)) {
@@ -166,7 +167,7 @@ final class CheckpointsTest {
 
     @Test
     void aCheckpointWhoseNumbersWereChangedIsPassedOver() throws IOException {
-        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
+        Checkpoints checkpoints = run().checkpoints(START, 2);
         checkpoints.commit(checkpoints.begin(7), 14, state(7), Selection.START, Map.of(), Map.of());
         checkpoints.commit(checkpoints.begin(8), 16, state(8), Selection.START, Map.of(), Map.of());
         Path newest = directory.resolve("run/checkpoints/round-000000008/state.json");
@@ -177,7 +178,7 @@ final class CheckpointsTest {
 
     @Test
     void aDamagedCheckpointDoesNotDisplaceANewOneOfAnEarlierRound() throws IOException {
-        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 1);
+        Checkpoints checkpoints = run().checkpoints(START, 1);
         checkpoints.commit(checkpoints.begin(8), 16, state(8), Selection.START, Map.of(), Map.of());
         Files.writeString(directory.resolve("run/checkpoints/round-000000008/state.json"), "{}");
         assertThat(checkpoints.newestIntact(Verifier.NONE)).isEmpty();
@@ -189,7 +190,7 @@ final class CheckpointsTest {
 
     @Test
     void vectorsThatAreNotBesideTheirStateArePassedOver() throws IOException {
-        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
+        Checkpoints checkpoints = run().checkpoints(START, 2);
         checkpoints.commit(checkpoints.begin(7), 14, state(7), Selection.START, Map.of(), Map.of());
         for (String name : List.of("../x.npy", "", "a:b.npy", "/etc/passwd")) {
             checkpoints.commit(
@@ -202,7 +203,7 @@ final class CheckpointsTest {
 
     @Test
     void checkpointsThatCannotBeListedAreNotTakenForNone() throws IOException {
-        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
+        Checkpoints checkpoints = run().checkpoints(START, 2);
         assertThat(checkpoints.newestIntact(Verifier.NONE)).isEmpty();
         Path file = Files.writeString(directory.resolve("run/checkpoints"), "not a directory");
         assertThatThrownBy(() -> checkpoints.newestIntact(Verifier.NONE))
@@ -214,7 +215,7 @@ final class CheckpointsTest {
 
     @Test
     void theNewestFewAreKept() throws IOException {
-        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 3);
+        Checkpoints checkpoints = run().checkpoints(START, 3);
         for (int round = 1; round <= 5; round++) {
             checkpoints.commit(checkpoints.begin(round), 2L * round, state(round), Selection.START, Map.of(), Map.of());
         }
@@ -226,7 +227,7 @@ final class CheckpointsTest {
 
     @Test
     void theOneThatARunGoesOnFromIsKept() throws IOException {
-        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 1);
+        Checkpoints checkpoints = run().checkpoints(START, 1);
         checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), Map.of());
         assertThat(checkpoints.newestIntact(Verifier.NONE)).isPresent();
         checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, Map.of(), Map.of());
@@ -240,9 +241,9 @@ final class CheckpointsTest {
     @Test
     void theCheckpointOfAnotherExperimentIsPassedOver() throws IOException {
         RunDirectory run = run();
-        Checkpoints own = run.checkpoints(EXPERIMENT, 2);
+        Checkpoints own = run.checkpoints(START, 2);
         own.commit(own.begin(7), 14, state(7), Selection.START, Map.of(), Map.of());
-        Checkpoints foreign = run.checkpoints("f".repeat(64), 2);
+        Checkpoints foreign = run.checkpoints(START.plusMillis(1), 2);
         foreign.commit(foreign.begin(8), 16, state(8), Selection.START, Map.of(), Map.of());
         assertThat(own.newestIntact(Verifier.NONE))
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.steps()).isEqualTo(14));
@@ -251,7 +252,7 @@ final class CheckpointsTest {
     @Test
     void aCheckpointHasTheRowsUpToItsRoundWhateverTheCsvHas() throws IOException {
         RunDirectory run = run();
-        Checkpoints checkpoints = run.checkpoints(EXPERIMENT, 2);
+        Checkpoints checkpoints = run.checkpoints(START, 2);
         try (CheckpointedTable table = new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, Optional.empty())) {
             table.append(row(1));
             table.append(row(2));
@@ -279,7 +280,7 @@ final class CheckpointsTest {
     @Test
     void aCheckpointWithDamagedRowsIsPassedOver() throws IOException {
         RunDirectory run = run();
-        Checkpoints checkpoints = run.checkpoints(EXPERIMENT, 2);
+        Checkpoints checkpoints = run.checkpoints(START, 2);
         try (CheckpointedTable table = new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, Optional.empty())) {
             table.append(row(1));
             checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), table.save(1));
@@ -300,7 +301,7 @@ final class CheckpointsTest {
         hadoop.set("fs.s3a.impl", StoredObjects.class.getName());
         hadoop.setBoolean("fs.s3a.impl.disable.cache", true);
         Checkpoints checkpoints =
-                RunDirectory.create(hadoop, "s3a://" + directory, "run").checkpoints(EXPERIMENT, 1);
+                RunDirectory.create(hadoop, "s3a://" + directory, "run").checkpoints(START, 1);
         checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), Map.of());
         assertThat(StoredObjects.CREATED).endsWith("state.json.sha256");
 
@@ -315,7 +316,7 @@ final class CheckpointsTest {
 
     @Test
     void theDriverReadsOnlyTheAgentsFilesThatWereNotVerified() throws IOException {
-        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
+        Checkpoints checkpoints = run().checkpoints(START, 2);
         Configuration hadoop = new Configuration();
         for (int round = 1; round <= 2; round++) {
             HeapVector vector = HeapVector.of(round);

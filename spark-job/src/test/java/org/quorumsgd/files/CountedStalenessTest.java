@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,7 +26,7 @@ final class CountedStalenessTest {
     @Test
     void aResumedRunCountsAsAnUndisturbedOneFromItsCheckpointOn() throws IOException {
         RunDirectory run = RunDirectory.create(new Configuration(), directory.toString(), "run");
-        Checkpoints checkpoints = run.checkpoints("e".repeat(64), 2);
+        Checkpoints checkpoints = run.checkpoints(Instant.EPOCH, 2);
         CountedStaleness begun = new CountedStaleness(run, checkpoints, Optional.empty());
         begun.add(1, 0);
         begun.add(0, 3);
@@ -53,7 +54,7 @@ final class CountedStalenessTest {
     @Test
     void afterACheckpointOfAnEarlierVersionNothingIsClaimed() throws IOException {
         RunDirectory run = RunDirectory.create(new Configuration(), directory.toString(), "run");
-        Checkpoints checkpoints = run.checkpoints("e".repeat(64), 2);
+        Checkpoints checkpoints = run.checkpoints(Instant.EPOCH, 2);
         CountedStaleness resumed = new CountedStaleness(run, checkpoints, checkpoint(5, Map.of()));
         resumed.add(0, 3);
         assertThat(resumed.save(6)).isEmpty();

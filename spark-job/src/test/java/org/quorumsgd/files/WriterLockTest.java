@@ -131,7 +131,7 @@ final class WriterLockTest {
                     assertSuperseded(() -> older.write(HeapVector.zeros(1)));
                     assertSuperseded(() -> older.files().write("report.html", content -> {}));
                     assertSuperseded(() -> new GrowingTable(older, RoundsTable.SCHEMA, List.of()));
-                    assertSuperseded(() -> older.checkpoints("", 1).begin(1));
+                    assertSuperseded(() -> older.checkpoints(Instant.EPOCH, 1).begin(1));
                     assertSuperseded(older::clearCheckpoints);
                     assertSuperseded(new HeldRun(older)::setAside);
                 }

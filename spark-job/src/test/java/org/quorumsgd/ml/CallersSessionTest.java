@@ -135,7 +135,7 @@ final class CallersSessionTest {
                 classifier.option("rounds", 1).fit(rows(spark)).summary().agents();
 
         assertThat(agents.apply(new QuorumClassifier())).isEqualTo(8);
-        assertThat(agents.apply(new QuorumClassifier().option("behaviour", 2))).isEqualTo(4);
+
         assertThat(agents.apply(new QuorumClassifier().option("batch-sizes", List.of(4, 4, 8, 8))))
                 .isEqualTo(4);
     }

@@ -124,16 +124,16 @@ public final class SavedEnsembleTest {
         }
     }
 
-    /** There are too few shops for an id, whose statistics would follow the new labels at once. Behaviour 4 would learn such changed columns anew. */
+    /** There are too few shops for an id, whose statistics would follow the new labels at once.  */
     @Test
     void aWarmStartWithOtherCategoriesBeginsWithTheSamePredictions() throws IOException {
-        train("earlier", List.of("Graz", "Oslo", "Riga"), 0, 7, "behaviour = 3");
+        train("earlier", List.of("Graz", "Oslo", "Riga"), 0, 7, "");
         train(
                 "second",
                 List.of("Bern", "Graz", "Oslo"),
                 40,
                 7,
-                "behaviour = 3, learning-rate.initial = 1e-30, start.from = \"" + directory.resolve("earlier") + "\"");
+                "learning-rate.initial = 1e-30, start.from = \"" + directory.resolve("earlier") + "\"");
 
         SavedRun second = open(directory.resolve("second"));
         SavedRun first = open(directory.resolve("earlier"));

@@ -23,7 +23,6 @@ final class GpuCheckTest {
         model.preset = lenet | 1 | none  | DL4J  | CPU | TORCH
         model.preset = lenet | 0 | TORCH | DL4J  | CPU |
         model.backend = dl4j | 1 | TORCH | DL4J  | CPU | DL4J
-        behaviour = 3        | 1 | TORCH | DL4J  | CPU | DL4J
         model.file = a.json  | 1 | TORCH | DL4J  | CPU | DL4J
         model.preset = table | 1 | TORCH | JAVA  | CPU | JAVA
         """)

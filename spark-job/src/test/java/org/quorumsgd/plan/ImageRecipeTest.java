@@ -7,8 +7,6 @@ import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.quorumsgd.config.AutomaticSettings;
-import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
@@ -26,44 +24,39 @@ final class ImageRecipeTest {
         return new ImageSurvey(new ImageDataSet("photos", images, images), 3, 224, 224, true, "");
     }
 
-    private static Configuration chosen(int gpus, Behaviour behaviour) {
+    private static Configuration chosen(int gpus) {
         SparkConf spark = new SparkConf(false)
                 .setMaster("yarn")
                 .set("spark.executor.instances", "4")
                 .set("spark.executor.resource.gpu.amount", "" + gpus);
-        AutomaticSettings rules = AutomaticSettings.of(behaviour);
-        ImageRecipe recipe = ImageRecipe.of(photos(), ClusterFacts.of(spark, List.of()), rules, Processor.GPU);
+
+        ImageRecipe recipe = ImageRecipe.of(photos(), ClusterFacts.of(spark, List.of()), Processor.GPU);
         return ConfigurationLoader.fromText(
-                Setting.render(recipe.choices(Configuration.defaults(), rules)),
+                Setting.render(recipe.choices(Configuration.defaults())),
                 "test",
                 List.of("data.format=folder", "data.path=photos"));
     }
 
     @Test
     void gpusGetLargerMinibatchesLargerImagesAndMoreEpochs() {
-        Configuration cpu = chosen(0, Behaviour.V4);
-        Configuration gpu = chosen(1, Behaviour.V4);
+        Configuration cpu = chosen(0);
+        Configuration gpu = chosen(1);
 
         assertThat(List.of(cpu, gpu)).map(each -> each.value(Keys.BATCH_SIZE)).containsExactly(32, 128);
         assertThat(cpu.value(Keys.DATA_HEIGHT)).contains(32);
         assertThat(gpu.value(Keys.DATA_HEIGHT)).contains(128);
         assertThat(gpu.value(Keys.EPOCHS)).isGreaterThan(cpu.value(Keys.EPOCHS));
-        assertThat(chosen(1, Behaviour.V3).value(Keys.BATCH_SIZE)).isEqualTo(32);
     }
 
     @ParameterizedTest
-    @CsvSource({"4, V4, 4", "200, V4, 10", "200, V3, 2"})
-    void withDynamicAllocationTheImagesAndTheMaximumDecide(String maximum, Behaviour behaviour, int agents) {
+    @CsvSource({"4, 4", "200, 10"})
+    void withDynamicAllocationTheImagesAndTheMaximumDecide(String maximum, int agents) {
         SparkConf spark = new SparkConf(false)
                 .setMaster("yarn")
                 .set("spark.dynamicAllocation.enabled", "true")
                 .set("spark.dynamicAllocation.maxExecutors", maximum);
 
-        assertThat(ImageRecipe.of(
-                                photos(),
-                                ClusterFacts.of(spark, List.of()),
-                                AutomaticSettings.of(behaviour),
-                                Processor.CPU)
+        assertThat(ImageRecipe.of(photos(), ClusterFacts.of(spark, List.of()), Processor.CPU)
                         .agents())
                 .isEqualTo(agents);
     }

@@ -129,14 +129,13 @@ final class ChosenPlacementTest {
         };
 
         assertThat(place.apply("", conf("yarn"))).isEqualTo(ChosenPlacement.Place.SHARDS);
-        assertThat(List.of("agents = 2", "coupling.period = 50000", "placement = spread", "behaviour = 2"))
+        assertThat(List.of("agents = 2", "coupling.period = 50000", "placement = spread"))
                 .map(settings -> place.apply(settings, conf("yarn")))
                 .containsOnly(ChosenPlacement.Place.TASKS);
         assertThat(place.apply("", conf("yarn").set("spark.dynamicAllocation.enabled", "true")))
                 .isEqualTo(ChosenPlacement.Place.TASKS);
         SparkConf gpus = conf("yarn").set("spark.executor.resource.gpu.amount", "1");
         assertThat(place.apply("", gpus)).isEqualTo(ChosenPlacement.Place.SHARDS);
-        assertThat(place.apply("behaviour = 4", gpus)).isEqualTo(ChosenPlacement.Place.TASKS);
     }
 
     /** The state has 64 MB. Spark needs room for 2.5 of them in 0.6 of the heap, beside its own 300 MiB. */
@@ -160,13 +159,7 @@ final class ChosenPlacementTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "agents=32, true",
-        "agents=2, false",
-        "placement=spread, false",
-        "behaviour=3, false",
-        "coupling.period=5000000, false"
-    })
+    @CsvSource({"agents=32, true", "agents=2, false", "placement=spread, false", "coupling.period=5000000, false"})
     void imagesAreShardedIfTheDriverWouldSlowThemDown(String setting, boolean sharded) {
         Experiment experiment = Experiment.prepare(
                 ConfigurationLoader.fromText("agents = 32, batch-size = 8", "test", List.of(setting)),

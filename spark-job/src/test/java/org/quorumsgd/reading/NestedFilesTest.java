@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Quirk;
 
 /** Structs, lists and maps whose rows or files disagree. */
 @Tag("slow")
@@ -116,7 +118,7 @@ final class NestedFilesTest {
                             "{\"properties.rent\":1.5,\"geometry.coordinates\":[4.8,45.7]}",
                             "{\"properties.rent\":2.5}");
         }
-        assertThat(Sources.rows(session, line, "behaviour = 5")).hasSize(1);
+        assertThat(Sources.rows(session, line, Quirk.GEOJSON_AS_ONE_ROW)).hasSize(1);
         Files.writeString(maps.resolve("rows.jsonl"), "{\"c\": 1}");
         assertThat(Sources.rows(session, maps, "")).containsExactly("{\"c\":1}");
     }
@@ -151,16 +153,16 @@ final class NestedFilesTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "5 | {'a':1} {'a':2} | {'a':3} ['x']     | {'c':{'a':3}};{}",
-                "5 | 1.5 2.5         | 3.5 [4.5]         | {'c':3.5};{'c':4.5}",
-                "5 | 'x' 'y' []      | 'x' ['y'] []      | {'c':'x'};{'c':'y'};{}",
-                "4 | {'a':1} {'a':2} | {'a':3} []        | {'c':{'a':3}};{}",
-                "4 | 'x' 'y' []      | 'x' []            | {'c':'x'};{'c':'[]'}"
+                "false | {'a':1} {'a':2} | {'a':3} ['x']     | {'c':{'a':3}};{}",
+                "false | 1.5 2.5         | 3.5 [4.5]         | {'c':3.5};{'c':4.5}",
+                "false | 'x' 'y' []      | 'x' ['y'] []      | {'c':'x'};{'c':'y'};{}",
+                "true  | {'a':1} {'a':2} | {'a':3} []        | {'c':{'a':3}};{}",
+                "true  | 'x' 'y' []      | 'x' []            | {'c':'x'};{'c':'[]'}"
             })
-    void newRowsKeepTheShapeOfTraining(int behaviour, String training, String later, String expected)
+    void newRowsKeepTheShapeOfTraining(boolean isRaw, String training, String later, String expected)
             throws IOException {
-        Configuration configuration = Sources.configuration(json(training), "behaviour = " + behaviour);
-        TableOpener opener = new TableOpener(configuration);
+        Set<Quirk> quirks = isRaw ? Set.of(Quirk.RAW_NESTED_VALUES) : Set.of();
+        TableOpener opener = Sources.opener(json(training), quirks);
         opener.open(session);
 
         OpenedTable table = TableOpener.openNew(
@@ -168,17 +170,20 @@ final class NestedFilesTest {
                 "--data",
                 json(later).toString(),
                 Optional.of("json"),
-                TableOpener.options(configuration, "json"),
+                Map.of(),
                 Optional.of(opener.reading()),
-                configuration.behaviour());
+                quirks);
 
         assertThat(Sources.json(table.raw().select("c")))
                 .containsExactly(expected.replace('\'', '"').split(";"));
     }
 
     @Test
-    void anEarlierBehaviourReadsAsItDid() throws IOException {
-        assertThat(rows(json("['x'] 'z'"), "behaviour = 4")).containsExactly("'[\\'x\\']'", "'z'");
+    void rawNestedValuesOfSeveralShapesAreTexts() throws IOException {
+        assertThat(Sources.json(Sources.opener(json("['x'] 'z'"), Set.of(Quirk.RAW_NESTED_VALUES))
+                        .open(session)
+                        .select("c")))
+                .containsExactly("{\"c\":\"[\\\"x\\\"]\"}", "{\"c\":\"z\"}");
     }
 
     @ParameterizedTest

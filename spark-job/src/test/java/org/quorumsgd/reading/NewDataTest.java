@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
@@ -92,7 +92,7 @@ final class NewDataTest {
     private OpenedTable opened(TableReading trained, String format, String text) throws IOException {
         String path = write("new." + format, text).toString();
         return TableOpener.openNew(
-                session, "--data", path, Optional.of(format), Map.of(), Optional.of(trained), Behaviour.LATEST);
+                session, "--data", path, Optional.of(format), Map.of(), Optional.of(trained), Set.of());
     }
 
     private List<String> rows(String text) throws IOException {
@@ -246,7 +246,7 @@ final class NewDataTest {
                     Optional.of("parquet"),
                     Map.of("nullValue", "-999"),
                     Optional.of(opener.reading()),
-                    Behaviour.LATEST);
+                    Set.of());
             assertThat(Sources.json(scored.typed())).containsExactly(row);
         });
     }
@@ -266,16 +266,15 @@ final class NewDataTest {
         assertThat(types.apply(rows, python)).isEqualTo("struct<day:date,clock:timestamp_ntz>");
         assertThat(types.apply(rows, python + "data.detection = basic"))
                 .isEqualTo("struct<day:string,clock:timestamp_ntz>");
-        for (String settings : List.of("", python + "behaviour = 1")) {
-            assertThat(types.apply(TableOpener.DATA_FRAME, settings)).isEqualTo("struct<day:date,clock:timestamp>");
-        }
+        assertThat(types.apply(TableOpener.DATA_FRAME, "")).isEqualTo("struct<day:date,clock:timestamp>");
     }
 
     @Test
     void integersStayIntegersAfterAWarmStart() {
         TableOpener first = opener("select 1L id, 0 flag", "");
         first.open(session);
-        TableOpener later = new TableOpener(query("select 2L id, 1 flag", ""), Optional.of(first.reading()));
+        TableOpener later = new TableOpener(
+                query("select 2L id, 1 flag", ""), Precedent.inherited(Optional.of(first.reading()), Optional.empty()));
         later.open(session);
         var rows = session.sql("select '7' id, true flag");
         assertThat(Sources.json(rows.select(
@@ -292,8 +291,9 @@ final class NewDataTest {
     void aLaterRunAppliesItsNullValueToTheColumnsOfTheEarlierOne() {
         TableOpener first = new TableOpener(query("select 1 a, 2 b", ""));
         first.open(session);
-        TableOpener later =
-                new TableOpener(query("select -999 a, 2 b", "\"nullValue=-999\""), Optional.of(first.reading()));
+        TableOpener later = new TableOpener(
+                query("select -999 a, 2 b", "\"nullValue=-999\""),
+                Precedent.inherited(Optional.of(first.reading()), Optional.empty()));
         assertThat(Sources.json(later.open(session))).containsExactly("{\"b\":2}");
     }
 
@@ -321,7 +321,8 @@ final class NewDataTest {
         berlin.conf().set("spark.sql.session.timeZone", "Europe/Berlin");
         TableOpener first = new TableOpener(configuration);
         first.open(berlin);
-        TableOpener later = new TableOpener(configuration, Optional.of(first.reading()));
+        TableOpener later =
+                new TableOpener(configuration, Precedent.inherited(Optional.of(first.reading()), Optional.empty()));
         assertThat(Sources.json(later.open(session).select("seen")))
                 .containsExactly("{\"seen\":\"2026-03-01T17:00:00.000Z\"}");
         assertThat(later.reading().zone()).isEqualTo("Europe/Berlin");

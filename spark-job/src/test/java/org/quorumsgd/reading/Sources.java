@@ -2,12 +2,15 @@ package org.quorumsgd.reading;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.apache.spark.SparkConf;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.engine.QuorumKryoRegistrator;
 import org.quorumsgd.engine.SparkDefaults;
 
@@ -33,6 +36,16 @@ public final class Sources {
     /** Returns the typed rows as JSON. */
     static List<String> rows(SparkSession session, Path path, String settings) {
         return json(new TableOpener(configuration(path, settings)).open(session));
+    }
+
+    /** Does the same as a model with a quirk would. */
+    static List<String> rows(SparkSession session, Path path, Quirk quirk) {
+        return json(opener(path, Set.of(quirk)).open(session));
+    }
+
+    static TableOpener opener(Path path, Set<Quirk> quirks) {
+        return new TableOpener(
+                configuration(path, ""), new Precedent(Optional.empty(), quirks, Optional.empty(), false));
     }
 
     static List<String> json(Dataset<Row> rows) {

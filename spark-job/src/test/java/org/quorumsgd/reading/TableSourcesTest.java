@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.config.Quirk;
 
 /** Folders, Parquet files, lake tables and workbooks. */
 @Tag("slow")
@@ -150,7 +151,7 @@ final class TableSourcesTest {
         parquet("ids/b.parquet", "optional int64 id (INTEGER(64,false));", row -> row.append("id", -1L));
         List<String> exact = List.of("{\"id\":4611686018427387905}", "{\"id\":18446744073709551615}");
         assertThat(rows("ids")).containsExactlyInAnyOrderElementsOf(exact);
-        assertThat(Sources.rows(session, directory.resolve("ids"), "behaviour = 5"))
+        assertThat(Sources.rows(session, directory.resolve("ids"), Quirk.ROUNDED_WHOLE_NUMBERS))
                 .containsExactlyInAnyOrder("{\"id\":" + 0x1p62 + "}", "{\"id\":" + 0x1p64 + "}");
 
         parquet("ids/c.parquet", "optional double id;", row -> {});
@@ -247,6 +248,7 @@ final class TableSourcesTest {
                 .containsExactly(
                         "{\"city\":\"Kyōto\",\"waited\":1.25,\"since\":\"1900-01-01\"}",
                         "{\"city\":\"Köln\",\"waited\":-0.25,\"since\":\"2020-01-01\"}");
-        assertThat(Sources.rows(session, file, "behaviour = 1").get(0)).contains("Ky_x014D_to", "1899-12-31T06:00:00");
+        assertThat(Sources.rows(session, file, Quirk.RAW_WORKBOOK_VALUES).get(0))
+                .contains("Ky_x014D_to", "1899-12-31T06:00:00");
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.Dataset;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -376,9 +376,8 @@ final class TextFilesTest {
                         directory.resolve("rows").toString())
                 .table()
                 .preprocessing();
-        for (Dataset<Row> rows : List.of(
-                data.test(session, preparation).select(TablePartitioner.NUMBERS),
-                scored(test.toString(), preparation))) {
+        for (Dataset<Row> rows :
+                List.of(data.test(session).select(TablePartitioner.NUMBERS), scored(test.toString(), preparation))) {
             assertThat(rows.first().getList(0)).isEqualTo(List.of(1f, Float.NaN));
         }
         Files.writeString(test, "postcode,rooms,rent\n80331,two,7\n");
@@ -389,7 +388,7 @@ final class TextFilesTest {
 
     private static Dataset<Row> scored(String path, Preprocessing preparation) {
         Dataset<Row> table = TableOpener.openNew(
-                        session, "--data", path, Optional.of("csv"), Map.of(), Optional.empty(), Behaviour.LATEST)
+                        session, "--data", path, Optional.of("csv"), Map.of(), Optional.empty(), Set.of())
                 .typed();
         return table.select(org.quorumsgd.table.RowNumbers.of(table.schema(), preparation));
     }

@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorumsgd.config.Behaviour;
 
 final class WorkbookTest {
     private static final String OFFICE = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
@@ -46,6 +46,6 @@ final class WorkbookTest {
                 zip.write(part.getValue().getBytes(StandardCharsets.UTF_8));
             }
         }
-        return new Workbook(new ByteArrayInputStream(bytes.toByteArray()), Behaviour.LATEST);
+        return new Workbook(new ByteArrayInputStream(bytes.toByteArray()), Set.of());
     }
 }

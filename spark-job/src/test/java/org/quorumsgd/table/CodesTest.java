@@ -139,9 +139,9 @@ final class CodesTest {
     }
 
     @Test
-    void aWarmStartOfBehaviourThreeKeepsTheStatisticsOfIdsThatHaveLeft() {
+    void aWarmStartForgetsTheStatisticsOfIdsThatHaveLeft() {
         String query = "SELECT id %% 100 + %d user, id %% 100 y, 'train' part, id x FROM range(500)";
-        String[] keys = {"data.column-kinds=[\"user=id\"]", "data.validation-fraction=0", "behaviour=3"};
+        String[] keys = {"data.column-kinds=[\"user=id\"]", "data.validation-fraction=0"};
         Preprocessing first =
                 deal(scan(session.sql(query.formatted(500)), keys)).preprocessing();
         Preprocessing second = deal(scan(session.sql(query.formatted(100)), keys)
@@ -151,7 +151,7 @@ final class CodesTest {
         float[] known = first.layout().record(new double[] {599, 0});
         assertThat(known[3]).isEqualTo(1.792f); // ln(1 + 5 rows)
         assertThat(known[4]).isBetween(0.85f, 0.86f); // half of 49.5 / 28.87
-        assertThat(second.layout().record(new double[] {599, 0})).endsWith(known[3], known[4]);
+        assertThat(second.layout().record(new double[] {599, 0})).endsWith(0, 0);
         assertThat(second.layout().record(new double[] {199, 0})).endsWith(known[3], known[4]);
         assertThat(second.layout().record(new double[] {7, 0})).endsWith(0, 0);
     }

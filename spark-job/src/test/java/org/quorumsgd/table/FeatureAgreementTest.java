@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.apache.spark.sql.Dataset;
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.data.AgentExamples;
 import org.quorumsgd.data.Examples;
@@ -136,7 +136,7 @@ final class FeatureAgreementTest {
         paths.forEach((other, path) -> assertThat(inScoring(
                         saved,
                         new Table(path)
-                                .read(session, other, Map.of(), Optional.of(data.reading()), Behaviour.LATEST)
+                                .read(session, other, Map.of(), Optional.of(data.reading()), Set.of())
                                 .typed()))
                 .as("scored from %s", other)
                 .containsExactlyInAnyOrderElementsOf(inTraining));

@@ -21,6 +21,7 @@ import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.reading.Precedent;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.table.partition.TablePartitioner;
 
@@ -57,11 +58,15 @@ final class SplitRuleTest {
 
     private static TableData continued(TableData earlier, String text) {
         SplitRule saved = SplitRule.fromJson(SplitRule.FILE, earlier.split().toJson());
-        return TableData.open(session, configuration(text), Optional.empty(), Optional.of(saved));
+        return TableData.open(
+                session,
+                configuration(text),
+                Precedent.inherited(Optional.empty(), Optional.of(saved)),
+                Optional.empty());
     }
 
     private static Set<Integer> testRows(TableData data) {
-        return labels(data.test(session, data.preprocessing()).select(TablePartitioner.LABEL));
+        return labels(data.test(session).select(TablePartitioner.LABEL));
     }
 
     private static Set<Integer> labels(Dataset<Row> labels) {
@@ -89,8 +94,7 @@ final class SplitRuleTest {
                 .isEqualTo(rows);
         assertThat(testRows(table("data { table = null, path = \"" + csv + "\" }")))
                 .isEqualTo(rows);
-        ArrowTable python =
-                new ArrowTable(session, configuration("data.features = [b]"), Optional.empty(), Optional.empty());
+        ArrowTable python = new ArrowTable(session, configuration("data.features = [b]"), Precedent.NONE);
         assertThat(labels(python.test().select("y"))).isEqualTo(rows);
     }
 
@@ -140,9 +144,9 @@ final class SplitRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1", "2"})
-    void aWarmStartOnMoreRowsAndColumnsHoldsOutWhatTheEarlierRunDid(int behaviour) {
-        TableData earlier = table("behaviour = " + behaviour);
+    @CsvSource({"features", "random"})
+    void aWarmStartOnMoreRowsAndColumnsHoldsOutWhatTheEarlierRunDid(String by) {
+        TableData earlier = table("data.split-by = " + by);
         TableData warm = continued(earlier, "data { features = [a, c], table = \"SELECT *, a * b c FROM later\" }");
 
         assertThat(warm.warnings()).isEmpty();
@@ -162,7 +166,7 @@ final class SplitRuleTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             data.test-fraction = 0 | it held out fewer rows
-            behaviour = 1, data.test-fraction = 0 | it held out fewer rows
+            data.split-by = features, data.test-fraction = 0 | it held out fewer rows
             data { test-fraction = 0, validation-fraction = 0 } | it held out no rows
             """)
     void aWarmStartThatWouldBeTestedOnTrainedRowsIsWarnedOf(String keys, String why) {

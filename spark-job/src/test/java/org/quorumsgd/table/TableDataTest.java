@@ -98,12 +98,12 @@ final class TableDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, code*, code of shop;x", "4, code*, x", "5, cod*, x"})
-    void theNameOfAColumnLeavesOutOnlyThatColumnEvenIfItHasAStar(int behaviour, String name, String features) {
+    @CsvSource({"code*, code of shop;x", "cod*, x"})
+    void theNameOfAColumnLeavesOutOnlyThatColumnEvenIfItHasAStar(String name, String features) {
         Configuration starred = configuration("""
-                behaviour = %d, data.features = ["*", "!%s"]
+                data.features = ["*", "!%s"]
                 data.table = "SELECT id x, id %% 3 `code*`, id %% 5 `code of shop`, id %% 2 churn FROM range(60)"
-                """.formatted(behaviour, name));
+                """.formatted(name));
 
         assertThat(TableData.open(session, starred).preprocessing().columns())
                 .extracting(column -> column.name())
@@ -278,7 +278,7 @@ final class TableDataTest {
         assertThat(data.trainingRows() + data.validationRows() + data.testRows())
                 .isEqualTo(ROWS - missing);
         assertThat(data.warnings()).containsExactly(missing + " rows without use_1 are left out");
-        assertThat(data.test(session, data.preprocessing()).count()).isEqualTo(data.testRows());
+        assertThat(data.test(session).count()).isEqualTo(data.testRows());
     }
 
     /** As an array, and as Spark ML's vector, which stores a row densely or sparsely, whichever is smaller. */

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.config.CpuConvolution;
-import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.network.Architecture;
@@ -89,13 +88,8 @@ final class BackpropagationTest {
     private static float[] gradient(Architecture network, Arithmetic arithmetic, CpuConvolution convolution) {
         Vector gradient = HeapVector.zeros(network.parameterCount());
         try (LossGradient loss = new TorchGradient(
-                network,
-                0,
-                new CrossEntropy(CLASSES),
-                arithmetic,
-                TensorLayout.CHANNELS_LAST,
-                convolution,
-                new DeviceMemory(TorchDevice.CPU))) {
+                network, 0, new CrossEntropy(CLASSES), arithmetic, convolution, new DeviceMemory(TorchDevice.CPU))) {
+
             loss.take(
                     new ExampleBatch(noise(BATCH * Input.dense(network.inputs()).size(), 1), new float[BATCH]),
                     new RandomStreams(1).stream(Purpose.LAYERS, 0, 0),

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.config.CpuConvolution;
-import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
@@ -133,7 +132,6 @@ final class FirstPassesTest {
                 problem.l2(),
                 new CrossEntropy(problem.images().dataSet().classes()),
                 problem.arithmetic(),
-                TensorLayout.CHANNELS_LAST,
                 CpuConvolution.DIRECT,
                 new DeviceMemory(TorchDevice.CPU))) {
             together.await();

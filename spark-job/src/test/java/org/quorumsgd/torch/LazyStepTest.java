@@ -94,7 +94,7 @@ final class LazyStepTest {
     void unusedRowsOfALargeEmbeddingStayAsTheyAre() {
         float[][] gradients = {{1, 2, 0, 0, 0, 0, 0}, {1, 0, 0, 3, 1, 0, 0}, {0, 1, 1, 0, 0, 0, 0}};
 
-        assertThat(round(new DeviceResidence(lazy, true), gradients)
+        assertThat(round(new DeviceResidence(lazy), gradients)
                         .state()
                         .position()
                         .hostValues())
@@ -107,7 +107,7 @@ final class LazyStepTest {
     void aDivergenceIsTracedToItsStep() {
         float[][] gradients = {new float[7], {0, 0, Float.NaN, 0, 0, 0, 0}, new float[7]};
 
-        Divergence found = round(new DeviceResidence(lazy, true), gradients).divergence();
+        Divergence found = round(new DeviceResidence(lazy), gradients).divergence();
 
         assertThat(found).isEqualTo(round(Residence.HOST, gradients).divergence());
         assertThat(found).extracting(Divergence::step).isEqualTo(1L);

@@ -10,7 +10,6 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CpuConvolution;
 import org.quorumsgd.config.GpuAlgorithms;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.image.Augmentation;
 import org.quorumsgd.data.image.DealtImages;
@@ -73,14 +72,7 @@ record TorchProblem(
                         counterpart.built(),
                         network,
                         new TorchBackend(
-                                l2,
-                                batchNormEvaluation,
-                                arithmetic,
-                                algorithms,
-                                processor,
-                                TensorLayout.CHANNELS_LAST,
-                                CpuConvolution.AUTO,
-                                true)),
+                                l2, batchNormEvaluation, arithmetic, algorithms, processor, CpuConvolution.AUTO)),
                 new DealtImages(images, normalisation, augmentation),
                 new CrossEntropy(images.dataSet().classes()),
                 evaluationBatchSize,

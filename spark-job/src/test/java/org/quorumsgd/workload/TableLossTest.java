@@ -88,7 +88,7 @@ final class TableLossTest {
                 data { format = table, table = numbers, test-path = numbers, features = [one], validation-fraction = 0 }
                 """ + settings, "test", List.of());
         JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
-        Problem problem = TableWorkload.prepare(configuration, new org.apache.hadoop.conf.Configuration())
+        Problem problem = Workload.prepare(configuration, new org.apache.hadoop.conf.Configuration())
                 .load(context, directory.toString())
                 .problem();
         AgentState start = problem.start(0);
@@ -119,8 +119,7 @@ final class TableLossTest {
                 "data { format = table, label-column = y, path = \"" + table + "\" }, model.loss = squared, seed = ";
         JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
         for (int seed : List.of(1, 2)) {
-            Problem problem = TableWorkload.prepare(
-                            ConfigurationLoader.fromText(settings + seed, "test", List.of()), hadoop)
+            Problem problem = Workload.prepare(ConfigurationLoader.fromText(settings + seed, "test", List.of()), hadoop)
                     .load(context, directory.resolve("rows").toString())
                     .problem();
             problem.open(0).close();
@@ -156,18 +155,12 @@ final class TableLossTest {
     void poissonTakesTheMeanRateAndRowsCountByTheirWeight() {
         String settings = "data { label-column = y, weight-column = y }, model.loss = poisson";
         assertLoss(learn(settings), 1);
-        double rate = WEIGHTED_MEAN / MEAN;
-        assertLoss(learn(settings + ", behaviour = 1"), rate - Math.log(rate));
     }
 
-    /** The first behaviour version scales and evaluates without weights, so its loss shows that training has found the weighted mean. */
     @Test
     void rowsCountByTheirWeight() {
         String settings = "data { label-column = y, weight-column = y }, model.loss = squared";
         assertLoss(learn(settings), 0.5);
-        assertLoss(
-                learn(settings + ", behaviour = 1"),
-                mean(y -> (y - WEIGHTED_MEAN) * (y - WEIGHTED_MEAN)) / 2 / DEVIATION / DEVIATION);
     }
 
     @Test

@@ -31,11 +31,8 @@ public final class TorchGradientLoop implements AutoCloseable {
 
     public TorchGradientLoop(Configuration configuration, Input.Floats input, int classes, int batchSize) {
         this.network = Presets.of(configuration, List.of(input), classes);
-        this.model = new TorchModel(
-                network,
-                Arithmetic.of(configuration.value(Keys.MODEL_PRECISION)),
-                configuration.value(Keys.MODEL_TENSOR_LAYOUT),
-                memory);
+        this.model = new TorchModel(network, Arithmetic.of(configuration.value(Keys.MODEL_PRECISION)), memory);
+
         this.winograd = model.allowsWinograd(configuration.value(Keys.MODEL_CPU_CONVOLUTION));
         this.batchSize = batchSize;
         if (!memory.device().isCpu()) {

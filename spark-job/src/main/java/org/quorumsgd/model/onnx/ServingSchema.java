@@ -31,6 +31,10 @@ import org.quorumsgd.values.WrittenForm;
 
 /** The names and types of what a served model takes and gives, and what a client must know to convert a table's values to them. */
 public final class ServingSchema {
+
+    /** The version of the description that {@code quorum_serving.py} reads. */
+    private static final int FORMAT = 3;
+
     static final String PREDICTION = "prediction";
 
     private static final double MICROSECONDS_PER_DAY = 86_400e6;
@@ -154,18 +158,9 @@ public final class ServingSchema {
                 .findFirst();
     }
 
-    /** Returns the oldest version of {@code quorum_serving.py} that can serve the model. */
-    public int format() {
-        return preprocessing.hasKeys()
-                        || preprocessing.columns().stream()
-                                .anyMatch(column -> struct(column).isPresent())
-                ? 3
-                : 2;
-    }
-
     /** Describes each column: its input, its kind, and how training read its values. */
     String toJson() {
-        ObjectNode root = JsonNodeFactory.instance.objectNode().put("format", format());
+        ObjectNode root = JsonNodeFactory.instance.objectNode().put("format", FORMAT);
         ZoneId zone = ZoneId.of(reading.zone()).normalized();
         if (zone instanceof ZoneOffset offset) {
             root.put("zone", offset.getTotalSeconds());

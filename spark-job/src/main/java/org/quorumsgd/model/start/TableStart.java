@@ -37,7 +37,7 @@ public final class TableStart {
             SavedRun run, Preprocessing earlier, PlannedModel planned, Preprocessing later, Configuration configuration)
             throws IOException {
         int groups = configuration.value(Keys.GROUPS);
-        LabelMatch labels = new LabelMatch(earlier, later, configuration.behaviour());
+        LabelMatch labels = new LabelMatch(earlier, later);
         WarmStart.Outputs outputs =
                 new WarmStart.Outputs(labels.earlierOutputs(), labels.laterOutputs(), later.classes());
         TrainedModel model = run.model();

@@ -202,9 +202,9 @@ public final class ColumnScan implements Serializable {
                 : Arrays.stream(finite).min().orElse(present);
     }
 
-    /** Estimates the number of words in the training rows from their blanks, and optionally from the characters of scripts without blanks. */
-    public long words(boolean anyScript) {
-        return present + blanks + (anyScript ? unspaced / 3 : 0);
+    /** Estimates the number of words in the training rows from their blanks, and from the characters of scripts without blanks. */
+    public long words() {
+        return present + blanks + unspaced / 3;
     }
 
     /** Returns the length of the column's arrays or vectors, or 1 for a number. */

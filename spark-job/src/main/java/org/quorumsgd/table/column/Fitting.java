@@ -13,7 +13,7 @@ import org.quorumsgd.features.Column;
  * @param earlier the column of the same name in the model that a warm start continues
  * @param frequent the training rows of each text that is not rare, in the order of the texts
  * @param isMostlyRare whether most of its texts are too rare to be categories
- * @param splitsAnyScript whether words are found in scripts without blanks too
+ *
  * @param numbers fits it as numbers
  * @param category fits it as a category or an id
  */
@@ -23,6 +23,6 @@ public record Fitting(
         Optional<Column> earlier,
         Supplier<Map<String, Long>> frequent,
         BooleanSupplier isMostlyRare,
-        boolean splitsAnyScript,
+
         Supplier<Column> numbers,
         Supplier<Column> category) {}

@@ -104,7 +104,7 @@ public record TextKind() implements ColumnKind {
     /** A column is free text if most of its values are rare and they have several words. */
     @Override
     public Column fit(Feature feature, Fitting fitting) {
-        long words = fitting.scan().words(fitting.splitsAnyScript());
+        long words = fitting.scan().words();
         Optional<Column> earlier =
                 fitting.earlier().filter(was -> ColumnKind.of(was, storage()).equals(this));
         boolean isFreeText = feature.stated().of(0) != StatedKinds.Kind.DETECTED
@@ -113,7 +113,7 @@ public record TextKind() implements ColumnKind {
                         .orElseGet(() -> words >= 2 * fitting.scan().present()
                                 && fitting.isMostlyRare().getAsBoolean());
         int buckets = (int) Math.max(FEWEST_WORD_BUCKETS, Math.min(MOST_WORD_BUCKETS, Long.highestOneBit(words / 4)));
-        Transform hashed = new Transform.Entries(buckets, 1, fitting.splitsAnyScript());
+        Transform hashed = new Transform.Entries(buckets, 1, true);
         return isFreeText
                 ? earlier.filter(was -> !was.isCategory())
                         .orElse(Column.of(feature.name(), Column.Kind.TEXT, 0, hashed))

@@ -8,9 +8,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Column;
@@ -25,8 +22,7 @@ import org.quorumsgd.table.scan.Vocabularies;
 import org.quorumsgd.table.select.SelectedColumns;
 
 /** Chooses which values of a categorical column get weights, and which {@link LabelStatistics}; see {@link IdRule}. */
-record CategoryFitter(
-        SelectedColumns selected, StatisticsPass.Result statistics, EarlierColumns earlier, Behaviour behaviour) {
+record CategoryFitter(SelectedColumns selected, StatisticsPass.Result statistics, EarlierColumns earlier) {
     /** A column with more categories gets a narrow embedding in place of rows of the first layer. */
     private static final int MOST_LOOKUPS = 1024;
 
@@ -66,16 +62,12 @@ record CategoryFitter(
         Transform.Lookup was = before.map(column -> (Transform.Lookup) column.transform())
                 .orElse(new Transform.Lookup(0, false, false, false));
         List<String> known = before.map(Column::categories).orElse(List.of());
-        boolean isId = selected.derives()
-                && (before.isPresent()
-                        ? rule().isStated(slot) || earlier.isId(name)
-                        : rule().isId(slot, statistics.vocabularies().histogram(slot)));
+        boolean isId = before.isPresent()
+                ? rule().isStated(slot) || earlier.isId(name)
+                : rule().isId(slot, statistics.vocabularies().histogram(slot));
         long fewest = isId ? IdRule.MANY_ROWS : rare;
         Set<String> categories = new LinkedHashSet<>(known.subList(0, was.size()));
-        boolean forgets = behaviour.has(BehaviourChange.ADAPTING_WARM_START);
-        if (forgets) {
-            categories.retainAll(counts.keySet());
-        }
+        categories.retainAll(counts.keySet());
         counts.forEach((category, count) -> {
             if (count >= fewest) {
                 categories.add(category);
@@ -89,18 +81,14 @@ record CategoryFitter(
                         ? was.embedded()
                         : categories.size() > (isId ? MOST_LOOKUPS_OF_AN_ID : MOST_LOOKUPS));
         if (isId) {
-            Stream.concat(
-                            counts.entrySet().stream()
-                                    .sorted(Map.Entry.<String, Long>comparingByValue()
-                                            .reversed())
-                                    .map(Map.Entry::getKey),
-                            forgets ? Stream.empty() : known.stream())
-                    .distinct()
+            counts.entrySet().stream()
+                    .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                    .map(Map.Entry::getKey)
                     .limit(statistics.vocabularies().mostIds())
                     .forEach(categories::add);
         }
         long indexed = counts.entrySet().stream()
-                .filter(each -> each.getValue() >= rare && (!forgets || categories.contains(each.getKey())))
+                .filter(each -> each.getValue() >= rare && categories.contains(each.getKey()))
                 .mapToLong(Map.Entry::getValue)
                 .sum();
         double pooled = (double) (present - indexed) / rows;

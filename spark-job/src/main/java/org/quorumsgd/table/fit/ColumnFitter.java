@@ -8,8 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Cell;
@@ -53,36 +51,30 @@ public final class ColumnFitter {
     /** The columns and pairs of columns that get statistics. */
     private final List<List<Integer>> encoded = new ArrayList<>();
 
-    private ColumnFitter(
-            SelectedColumns selected, StatisticsPass.Result statistics, EarlierColumns earlier, Behaviour behaviour) {
+    private ColumnFitter(SelectedColumns selected, StatisticsPass.Result statistics, EarlierColumns earlier) {
         this.selected = selected;
         this.statistics = statistics;
         this.earlier = earlier;
-        this.categories = new CategoryFitter(selected, statistics, earlier, behaviour);
+        this.categories = new CategoryFitter(selected, statistics, earlier);
     }
 
     /** Returns a preprocessing with its columns. Those that an earlier model has keep its transforms, so that its weights keep their meaning. */
     public static Preprocessing fit(Preprocessing empty, TableSource source, EarlierColumns earlier) {
         TablePlan plan = source.plan();
-        ColumnFitter fitter = new ColumnFitter(source.columns(), source.statistics(), earlier, plan.behaviour());
+        ColumnFitter fitter = new ColumnFitter(source.columns(), source.statistics(), earlier);
         fitter.addColumns(plan);
-        if (source.columns().derives()) {
-            fitter.addCodes();
-            // A forecast never meets a known day, and its tuning run would calibrate on such days.
-            if (plan.roles().time().isEmpty()) {
-                IntStream.range(0, fitter.columns.size()).forEach(fitter::addDay);
-            }
-            if (plan.knowsPlacesAndTimes()) {
-                IntStream.range(0, fitter.columns.size()).forEach(fitter::addExceptionalDays);
-                fitter.addCells();
-            }
-            if (plan.behaviour().has(BehaviourChange.LATER_TEST_ROWS)
-                    && (plan.roles().time().isEmpty() || source.split().rule().by() == SplitBy.RANDOM)) {
-                IntStream.range(0, fitter.columns.size()).forEach(fitter::dropPassingTrend);
-            }
-            fitter.addStatistics(
-                    empty.with(fitter.columns).withDerived(fitter.derived).allColumns());
+        fitter.addCodes();
+        // A forecast never meets a known day, and its tuning run would calibrate on such days.
+        if (plan.roles().time().isEmpty()) {
+            IntStream.range(0, fitter.columns.size()).forEach(fitter::addDay);
         }
+        IntStream.range(0, fitter.columns.size()).forEach(fitter::addExceptionalDays);
+        fitter.addCells();
+        if (plan.roles().time().isEmpty() || source.split().rule().by() == SplitBy.RANDOM) {
+            IntStream.range(0, fitter.columns.size()).forEach(fitter::dropPassingTrend);
+        }
+        fitter.addStatistics(
+                empty.with(fitter.columns).withDerived(fitter.derived).allColumns());
         return empty.with(fitter.columns).withDerived(fitter.derived);
     }
 
@@ -233,9 +225,7 @@ public final class ColumnFitter {
                 () -> statistics.detection().sample().floats(slot, 0),
                 earlier.named(name),
                 () -> categories.frequent(slot),
-                // At exactly half, stored runs depend on how the share is rounded.
                 () -> categories.rareRows(index) / rows * rows > scan.present() / 2.0,
-                selected.derives(),
                 () -> numbers.column(index, derived),
                 () -> category(name, slot, index));
     }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -60,16 +59,14 @@ record NumberFitter(
             Slot slot = new Slot(feature, j);
             boolean isDate = of.isDate() && !of.stated().of(j).isPlainNumber();
             boolean isTime = isDate
-                    || (plan.knowsPlacesAndTimes()
-                            && !of.stated().of(j).isPlainNumber()
+                    || (!of.stated().of(j).isPlainNumber()
                             && plan.roles().time().equals(of.name()));
             boolean isKnown = known.stream()
                     .anyMatch(number -> number.index() == slot.element() && number.part() == CalendarPart.NONE);
-            Optional<ShiftedNumber> shifted = selected.derives()
-                            && !isKnown
-                            && !of.name().equals(selected.roles().offset())
-                    ? shifted(column, slot, isTime)
-                    : Optional.empty();
+            Optional<ShiftedNumber> shifted =
+                    !isKnown && !of.name().equals(selected.roles().offset())
+                            ? shifted(column, slot, isTime)
+                            : Optional.empty();
             shifted.ifPresent(derived::add);
             float[] values = varying(sample.floats(slot, 0), column.minimum()[j], column.maximum()[j]);
             for (CalendarPart part : isDate && direction(slot) == 0 ? parts(slot) : List.of(CalendarPart.NONE)) {
@@ -78,7 +75,7 @@ record NumberFitter(
                 }
             }
         }
-        return column.with(continued(column, known, binned, element -> sample.floats(new Slot(feature, element), 0)));
+        return column.with(continued(known, binned));
     }
 
     /** Gives the newest times one value. Later times get its level, which a single holiday must not set. */
@@ -108,9 +105,7 @@ record NumberFitter(
     }
 
     private Optional<BinnedNumber> fit(Column column, int index, CalendarPart part, float[] sampled, boolean isTime) {
-        float[] values = isTime && part == CalendarPart.NONE && plan.knowsPlacesAndTimes()
-                ? levelled(sampled, column.isDate())
-                : sampled;
+        float[] values = isTime && part == CalendarPart.NONE ? levelled(sampled, column.isDate()) : sampled;
         return BinFitter.fit(
                         index,
                         part,
@@ -119,7 +114,7 @@ record NumberFitter(
                                 ? 0
                                 : part == CalendarPart.DAY_OF_YEAR ? BINS_OF_A_YEAR : isTime ? BINS : bins())
                 .map(number -> {
-                    if (!isTime || !selected.derives()) {
+                    if (!isTime) {
                         return number;
                     }
                     var range = IntStream.range(0, values.length)
@@ -135,7 +130,7 @@ record NumberFitter(
                 .map(feature -> scan.column(feature).length())
                 .filter(length -> length <= LONGEST_BINNED)
                 .sum();
-        return selected.derives() ? Math.max(2, Math.min(BINS, MOST_BINS / Math.max(1, numbers))) : BINS;
+        return Math.max(2, Math.min(BINS, MOST_BINS / Math.max(1, numbers)));
     }
 
     /** A few stray dates do not lengthen the period that a table covers. */
@@ -144,7 +139,7 @@ record NumberFitter(
         int strays = days.length / 100;
         double period = days.length == 0 ? 0 : days[days.length - 1 - strays] - days[strays];
         return Stream.of(CalendarPart.values())
-                .filter(part -> selected.derives() ? part.recursWithin(period) : part != CalendarPart.DAY_OF_YEAR)
+                .filter(part -> part.recursWithin(period))
                 .toList();
     }
 
@@ -183,7 +178,7 @@ record NumberFitter(
                             .stream()
                             .toList();
                     return new ShiftedNumber(
-                            column.with(continued(source, earlier.bins(column), fitted, element -> values)),
+                            column.with(continued(earlier.bins(column), fitted)),
                             slot.feature(),
                             slot.element(),
                             origin,
@@ -221,18 +216,13 @@ record NumberFitter(
     }
 
     /** Numbers that were constant before come last, so that the earlier features keep their places. */
-    private Transform continued(
-            Column column, List<BinnedNumber> known, List<BinnedNumber> fitted, IntFunction<float[]> values) {
+    private static Transform continued(List<BinnedNumber> known, List<BinnedNumber> fitted) {
         List<BinnedNumber> all = new ArrayList<>(known);
-        if (plan.knowsPlacesAndTimes() || (selected.derives() && column.numbers() <= LONGEST_BINNED)) {
-            all.replaceAll(was -> fitted.stream()
-                    .filter(was::hasSourceOf)
-                    .findFirst()
-                    .map(is -> plan.knowsPlacesAndTimes()
-                            ? BinFitter.grown(was, is)
-                            : BinFitter.extended(was, is, values.apply(was.index())))
-                    .orElse(was));
-        }
+        all.replaceAll(was -> fitted.stream()
+                .filter(was::hasSourceOf)
+                .findFirst()
+                .map(is -> BinFitter.grown(was, is))
+                .orElse(was));
         fitted.stream()
                 .filter(number -> known.stream().noneMatch(number::hasSourceOf))
                 .forEach(all::add);

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -34,9 +33,7 @@ final class PositiveClass {
             return Optional.empty();
         }
         Optional<String> named = plan.target().positiveClass().map(name -> find(name, classes));
-        if (named.isPresent()
-                || plan.target().threshold().isPresent()
-                || !plan.behaviour().has(BehaviourChange.RARER_CLASS_POSITIVE)) {
+        if (named.isPresent() || plan.target().threshold().isPresent()) {
             return named;
         }
         return earlier.flatMap(Task::chosenClass)

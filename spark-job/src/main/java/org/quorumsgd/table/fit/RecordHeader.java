@@ -1,13 +1,12 @@
 package org.quorumsgd.table.fit;
 
 import java.io.Serializable;
-import org.quorumsgd.task.Label;
 
 /**
  * The floats that stand before the record of a row in an agent's files: the first label, the weight, the further labels, and then what
  * rounding to a float has taken from each label. A label thus keeps 48 bits until it is scaled. The row's time comes last, also in two floats.
  *
- * @param precise whether the remainders are stored; they are not for classes, nor under the first behaviour version
+ * @param precise whether the remainders are stored; they are not for classes
  * @param timed whether the time is stored
  */
 public record RecordHeader(int labels, boolean precise, boolean timed) implements Serializable {
@@ -47,12 +46,5 @@ public record RecordHeader(int labels, boolean precise, boolean timed) implement
     /** Returns the row's time, or NaN if it has none. */
     public double time(float[] row) {
         return timed ? row[length() - 2] + (double) row[length() - 1] : Double.NaN;
-    }
-
-    /** Returns what the network should give. Without remainders it is computed in floats, as the runs that resume with it did. */
-    public float target(float[] row, int label, Label scaling) {
-        return precise
-                ? scaling.target(label(row, label))
-                : (row[place(label)] - (float) scaling.mean()) / (float) scaling.scale();
     }
 }

@@ -4,11 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Transform;
-import org.quorumsgd.table.column.ColumnScan;
 import org.quorumsgd.table.column.Feature;
 import org.quorumsgd.table.scan.Moments;
 import org.quorumsgd.table.scan.TableScan;
@@ -32,30 +29,6 @@ public final class StandardColumns {
             }
         }
         return columns;
-    }
-
-    /** Returns the columns with the categories of an earlier model beside their own, as far as the limits on one-hot encoding allow. */
-    public static List<Column> withCategoriesOf(List<Column> earlier, List<Column> columns) {
-        int room = SelectedColumns.MOST_DENSE
-                - columns.stream()
-                        .mapToInt(column -> column.transform().denseFeatures())
-                        .sum();
-        List<Column> joined = new ArrayList<>();
-        for (Column column : columns) {
-            SortedSet<String> all = new TreeSet<>(column.categories());
-            named(earlier, column).ifPresent(before -> all.addAll(before.categories()));
-            int added = all.size() - column.categories().size();
-            if (column.transform() instanceof Transform.OneHot
-                    && added > 0
-                    && added <= room
-                    && all.size() <= ColumnScan.MOST_CATEGORIES) {
-                room -= added;
-                joined.add(oneHot(column.name(), List.copyOf(all)));
-            } else {
-                joined.add(column);
-            }
-        }
-        return joined;
     }
 
     private static Column oneHot(String name, List<String> categories) {

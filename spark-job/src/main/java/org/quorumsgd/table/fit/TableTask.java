@@ -2,7 +2,6 @@ package org.quorumsgd.table.fit;
 
 import java.util.List;
 import java.util.Optional;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.table.scan.TableScan;
@@ -16,7 +15,7 @@ import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 
-/** What a plan asks a model to predict for a scanned table. Under the first behaviour version, only training is weighted. */
+/** What a plan asks a model to predict for a scanned table.  */
 public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan, boolean timed) {
     public TableTask(TableSource source) {
         this(
@@ -33,17 +32,17 @@ public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan,
 
     /** Does the same for a run that may continue an earlier task, whose positive class it keeps. */
     public Task task(Optional<Task> earlier) {
-        String weight = weighsLabels() ? columns.weight() : "";
+
         if (!isOfClasses()) {
             // LabelScaling takes the floor from a label that has a negative training row.
-            boolean mayHaveFloor = plan.behaviour().has(BehaviourChange.LABEL_FLOOR);
+
             List<Label> labels = columns.labels().stream()
-                    .map(name -> new Label(name, 0, 1, mayHaveFloor))
+                    .map(name -> new Label(name, 0, 1, true))
                     .toList();
             return new Regression(
                     plan.target().ofNumbers().orElseThrow(),
                     labels,
-                    weight,
+                    columns.weight(),
                     List.of(),
                     columns.roles().subtractsOffset());
         }
@@ -55,8 +54,8 @@ public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan,
         return new Classification(
                 columns.label(),
                 scan.labels(),
-                weight,
-                weighsLabels() ? classWeights() : List.of(),
+                columns.weight(),
+                classWeights(),
                 plan.target().threshold().orElse(null),
                 PositiveClass.of(plan, scan.labels(), scan::rows, earlier).orElse(null));
     }
@@ -67,7 +66,7 @@ public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan,
     }
 
     public RecordHeader header() {
-        return new RecordHeader(columns.labels().size(), weighsLabels() && !isOfClasses(), timed);
+        return new RecordHeader(columns.labels().size(), !isOfClasses(), timed);
     }
 
     /** Returns whether rows count differently in training. */
@@ -83,17 +82,11 @@ public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan,
         List<String> classes = scan.labels();
         double rows = scan.count(Part.TRAINING);
         return classes.stream()
-                .map(label -> plan.behaviour().has(BehaviourChange.TRAINING_CLASSES) && scan.rows(label) == 0
-                        ? 1
-                        : rows / classes.size() / Math.max(1, scan.rows(label)))
+                .map(label -> scan.rows(label) == 0 ? 1 : rows / classes.size() / scan.rows(label))
                 .toList();
     }
 
     private boolean isOfClasses() {
         return plan.target().loss().isOfClasses();
-    }
-
-    private boolean weighsLabels() {
-        return plan.behaviour().has(BehaviourChange.WEIGHTED_LABELS);
     }
 }

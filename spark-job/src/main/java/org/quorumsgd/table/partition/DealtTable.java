@@ -6,7 +6,6 @@ import java.util.stream.IntStream;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Assignment;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Shuffle;
@@ -107,9 +106,7 @@ public record DealtTable(
                 AgentImages.batchSizes(run),
                 shuffle(parts, run),
                 new RandomStreams(run.value(Keys.SEED)),
-                run.behaviour().has(BehaviourChange.VARIED_REGULARISATION) && run.value(Keys.MODEL_VARIED)
-                        ? ElementDropout.of(preprocessing, trainingRows(parts))
-                        : List.of(),
+                run.value(Keys.MODEL_VARIED) ? ElementDropout.of(preprocessing, trainingRows(parts)) : List.of(),
                 run.value(Keys.GROUPS));
     }
 
@@ -119,7 +116,7 @@ public record DealtTable(
                 .flatMap(part -> part.pieces().stream())
                 .mapToLong(Piece::trainingBytes)
                 .sum();
-        boolean isLarge = run.behaviour().has(BehaviourChange.BLOCK_SHUFFLE) && bytes > 1L << 30;
+        boolean isLarge = bytes > 1L << 30;
         boolean isMixed =
                 parts.stream().flatMap(part -> part.pieces().stream()).allMatch(piece -> piece.mostCopies() <= 1024);
         return isLarge && isMixed && run.value(Keys.SHUFFLE) == Shuffle.AUTO ? Shuffle.BLOCKS : run.value(Keys.SHUFFLE);

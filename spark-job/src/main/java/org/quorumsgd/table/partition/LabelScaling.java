@@ -55,9 +55,9 @@ final class LabelScaling implements Serializable {
         this.hasNegative = new boolean[header.labels()];
     }
 
-    /** Takes in a training row. The first behaviour version ignores its weight. */
+    /** Takes in a training row.  */
     void add(float[] row) {
-        double weight = header.precise() ? row[RecordHeader.WEIGHT] : 1;
+        double weight = row[RecordHeader.WEIGHT];
         double[] sampled = new double[header.labels() + 1];
         sampled[header.labels()] = weight;
         for (int label = 0; label < header.labels(); label++) {
@@ -106,7 +106,7 @@ final class LabelScaling implements Serializable {
     /** A label keeps its floor if the link needs one and no row contradicts it. */
     private Label label(Label unscaled, int label) {
         String name = unscaled.name();
-        double mean = header.precise() ? moments.exactMean(label) : moments.mean(label);
+        double mean = moments.exactMean(label);
         return switch (link) {
             case IDENTITY -> {
                 Label standard = standardized(name, label, mean);

@@ -36,7 +36,7 @@ final class RecordCoder implements Serializable {
     private final Map<String, Integer> classes = new HashMap<>();
     private final double[] classWeights;
 
-    /** Where one-hot categories stand. Unseen ones are stored as missing, which the data's SHA-256 in a manifest depends on. */
+    /** Where one-hot categories stand. Unseen ones are stored as missing. */
     private final int[] oneHot;
 
     /** @param classWeights by which a row's own weight is multiplied; none for no such weights */

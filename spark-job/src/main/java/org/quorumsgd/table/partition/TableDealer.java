@@ -16,7 +16,6 @@ import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.functions;
-import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +35,9 @@ import org.quorumsgd.task.Task;
  * Sends every row to its agent, by its hash, and has the agents' rows written in the order of their hashes: one shuffle of the table.
  *
  * @param coder holds the vocabularies, which each executor receives and indexes once
- * @param sortsCopies whether copies of a row in several splits are put in the order of the splits, which only the SHA-256 shows. Runs of
- *     earlier releases have recorded that of the order in which the copies came.
+ *
  */
-record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, boolean sortsCopies)
+record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split)
         implements java.io.Serializable, AutoCloseable {
     static final int HASH = 0;
     static final int PART = 1;
@@ -113,16 +111,15 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
                 .rdd();
         return SparkLine.table(selected.sparkSession(), records, DEALT)
                 .repartition(partitions, functions.col("hash"))
-                .sortWithinPartitions(
-                        "hash", sortsCopies ? new String[] {"record", "part", "entity"} : new String[] {"record"});
+                .sortWithinPartitions("hash", "record", "part", "entity");
     }
 
     /** See {@link TablePartitioner#test}. */
     Dataset<Row> test(Dataset<Row> selected, int agents, Task task) {
-        DataType number = coder.value().header().precise() ? DataTypes.DoubleType : DataTypes.FloatType;
+
         StructType schema = new StructType();
         for (String label : TablePartitioner.testLabels(task)) {
-            schema = schema.add(label, task.classes().isEmpty() ? number : DataTypes.StringType);
+            schema = schema.add(label, task.classes().isEmpty() ? DataTypes.DoubleType : DataTypes.StringType);
         }
         schema = schema.add(TablePartitioner.NUMBERS, DataTypes.createArrayType(DataTypes.FloatType, false))
                 .add(TablePartitioner.WEIGHT, DataTypes.FloatType);
@@ -138,8 +135,8 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
         List<Object> row = new ArrayList<>();
         for (int j = 0; j < header.labels(); j++) {
             double label = header.label(values, j);
-            Object number = header.precise() ? (Object) label : (Object) (float) label;
-            row.add(classes.isEmpty() ? number : classes.get((int) label));
+
+            row.add(classes.isEmpty() ? (Object) label : classes.get((int) label));
         }
         row.add(Seqs.wrapping(Arrays.copyOfRange(values, header.length(), values.length)));
         row.add(values[RecordHeader.WEIGHT]);

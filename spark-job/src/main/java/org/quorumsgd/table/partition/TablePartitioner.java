@@ -35,12 +35,14 @@ import org.quorumsgd.task.Task;
  * Turns a scanned table into the agents' records, and completes its preprocessing with what only the records show.
  *
  * @param earlier the model whose scaling is kept, if there is one
+ * @param isComplete whether the preprocessing is that of a run that has begun, and stays as it is
  */
 public record TablePartitioner(
         Configuration configuration,
         TableSource source,
         Preprocessing preprocessing,
-        @Nullable Preprocessing earlier) {
+        @Nullable Preprocessing earlier,
+        boolean isComplete) {
     /** The names of the columns of {@link #test}. */
     public static final String LABEL = "label";
 
@@ -74,13 +76,11 @@ public record TablePartitioner(
         int agents = configuration.value(Keys.AGENTS);
         List<AgentPart> parts;
         List<String> warnings = new ArrayList<>();
-        boolean knowsPlacesAndTimes = source.plan().knowsPlacesAndTimes();
+        boolean binned = source.plan().binned();
         int background = source.plan().backgroundRows();
         PopulationSample sample = new PopulationSample(
-                knowsPlacesAndTimes && background > 0
-                        ? Math.max(background, Population.size(recordBytes()))
-                        : background,
-                knowsPlacesAndTimes,
+                binned && background > 0 ? Math.max(background, Population.size(recordBytes())) : background,
+                binned,
                 task().classWeights());
         CodeDetection detection = source.statistics().detection();
         TargetEncoding encoding = new TargetEncoding(
@@ -88,23 +88,16 @@ public record TablePartitioner(
                 header,
                 source.statistics().targets(),
                 task().classWeights(),
-                knowsPlacesAndTimes && header.timed()
+                binned && header.timed()
                         ? Folds.byTime(detection, source.scan().lastTime(), header)
                         : Folds.random(detection),
                 Map.of());
         try (TableDealer dealer = dealer(session, preprocessing, task().classWeights())) {
             JavaRDD<InternalRow> shuffled = dealer.shuffled(source.rows(session), agents * piecesPerAgent(agents));
-            Map<Long, LongSums> sums = encoding.count(shuffled, source.scan(), configuration.behaviour());
-            if (knowsPlacesAndTimes && !header.timed()) {
-                IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
-                sums = leaks.kept();
-                warnings.addAll(leaks.warnings());
-            } else if (knowsPlacesAndTimes) {
-                // If no value recurs in a later period, training sees only zeros, and so must scoring.
-                sums = new HashMap<>(sums);
-                sums.values().removeIf(ofPeriods -> ofPeriods.merged(Folds.BITS).size() == ofPeriods.size());
-            }
-            encoding = encoding.fitted(sums, source.scan(), configuration.behaviour());
+            Map<Long, LongSums> sums = encoding.count(shuffled, source.scan());
+            encoding = isComplete
+                    ? encoding.refitted(sums, source.scan())
+                    : encoding.fitted(binned ? lasting(sums, header, warnings) : sums, source.scan());
             Broadcast<TargetEncoding> sent =
                     JavaSparkContext.fromSparkContext(session.sparkContext()).broadcast(encoding.withoutCategories());
             try {
@@ -128,8 +121,10 @@ public record TablePartitioner(
         DealtTable table = DealtTable.of(
                 files,
                 directory,
-                scaled(labels, moments, warnings)
-                        .withDerived(encoding.preprocessing().derived()),
+                isComplete
+                        ? preprocessing
+                        : scaled(labels, moments, warnings)
+                                .withDerived(encoding.preprocessing().derived()),
                 header,
                 task().isWeighted(),
                 moments.mean(RecordHeader.WEIGHT),
@@ -142,12 +137,25 @@ public record TablePartitioner(
                 warnings);
     }
 
+    /** Returns the sums of the columns whose label statistics will help on new rows. */
+    private Map<Long, LongSums> lasting(Map<Long, LongSums> sums, RecordHeader header, List<String> warnings) {
+        if (!header.timed()) {
+            IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
+            warnings.addAll(leaks.warnings());
+            return leaks.kept();
+        }
+        // If no value recurs in a later period, training sees only zeros, and so must scoring.
+        Map<Long, LongSums> recurring = new HashMap<>(sums);
+        recurring.values().removeIf(ofPeriods -> ofPeriods.merged(Folds.BITS).size() == ofPeriods.size());
+        return recurring;
+    }
+
     /**
      * Returns how many tasks sort and write an agent's rows, so that a few agents do not leave the other task slots idle. It decides the order of
      * the rows, and so must not depend on the cluster.
      */
     private int piecesPerAgent(int agents) {
-        if (!source.plan().derives()) {
+        if (!source.plan().binned()) {
             return 1;
         }
         long rows = Stream.of(Part.values()).mapToLong(source.scan()::count).sum();
@@ -157,12 +165,11 @@ public record TablePartitioner(
     /**
      * Returns the test rows: the labels, as the name of a class or as numbers, the record and the weight. Each partition holds the rows of one agent, in
      * the order of their hashes.
-     *
-     * @param saved the preprocessing of a finished run
      */
-    public Dataset<Row> test(SparkSession session, Preprocessing saved) {
-        return dealer(session, preprocessing.with(saved.columns()).withDerived(saved.derived()), List.of())
-                .test(source.rows(session), configuration.value(Keys.AGENTS), preprocessing.task());
+    public Dataset<Row> test(SparkSession session) {
+        Task ofRows = task().task(); // whose classes may no longer be the model's
+        return dealer(session, preprocessing.with(ofRows), List.of())
+                .test(source.rows(session), configuration.value(Keys.AGENTS), ofRows);
     }
 
     /** Returns the names of the label columns of {@link #test}. */
@@ -180,7 +187,7 @@ public record TablePartitioner(
         long rows = source.scan().count(Part.TRAINING);
         for (int i = 0; i < preprocessing.columns().size(); i++) {
             if (preprocessing.columns().get(i).kind().hasEntries()) {
-                floats += 4 + 2.0 * source.scan().column(i).words(true) / rows;
+                floats += 4 + 2.0 * source.scan().column(i).words() / rows;
             }
         }
         return Math.round(Float.BYTES * floats);
@@ -191,14 +198,13 @@ public record TablePartitioner(
                 JavaSparkContext.fromSparkContext(session.sparkContext())
                         .broadcast(new RecordCoder(source.columns(), task().header(), by, classWeights)),
                 source.hash(),
-                source.rowSplit(),
-                source.plan().sortsCopies());
+                source.rowSplit());
     }
 
     private Preprocessing scaled(LabelScaling labels, Moments moments, List<String> warnings) {
         Preprocessing scaled = labels.scaled(preprocessing);
         if (earlier != null) {
-            LabelMatch match = new LabelMatch(earlier, scaled, configuration.behaviour());
+            LabelMatch match = new LabelMatch(earlier, scaled);
             match.rescaledLabels()
                     .forEach(label -> warnings.add("The label " + label
                             + " has another level or spread than in the earlier model, and is scaled anew"));

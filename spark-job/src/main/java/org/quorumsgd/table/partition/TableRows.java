@@ -100,7 +100,7 @@ record TableRows(
     private float target(float[] row, int label, Label scaling, Optional<ExactOffset> offset) {
         return offset.isPresent()
                 ? scaling.target(header.label(row, label) - offset.get().base(row, header.length()))
-                : header.target(row, label, scaling);
+                : scaling.target(header.label(row, label));
     }
 
     @Override

@@ -14,11 +14,8 @@ import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.features.Cell;
 import org.quorumsgd.features.Day;
 import org.quorumsgd.features.Derived;
@@ -82,7 +79,7 @@ record TargetEncoding(
      *
      * @param dealt the sorted rows of {@link TableDealer}
      */
-    Map<Long, LongSums> count(JavaRDD<InternalRow> dealt, TableScan scan, Behaviour behaviour) {
+    Map<Long, LongSums> count(JavaRDD<InternalRow> dealt, TableScan scan) {
         if (columns().length == 0) {
             return Map.of();
         }
@@ -91,10 +88,7 @@ record TargetEncoding(
         Map<Long, Integer> most = IntStream.of(columns())
                 .boxed()
                 .collect(Collectors.toMap(
-                        Integer::longValue,
-                        i -> behaviour.has(BehaviourChange.SIZED_VOCABULARIES) && hasRoomForAll(column(i))
-                                ? Integer.MAX_VALUE
-                                : mostValues(column(i))));
+                        Integer::longValue, i -> hasRoomForAll(column(i)) ? Integer.MAX_VALUE : mostValues(column(i))));
         return new FrequentSums(scan.count(Part.TRAINING), Folds.BITS, Vocabularies.fewestRowsOfAnId(scan), most)
                 .of(dealt.mapPartitions(light::blocks).flatMapToPair(List::iterator));
     }
@@ -103,9 +97,9 @@ record TargetEncoding(
      * Returns the encoding with its statistics.
      *
      * @param kept what {@link #count} has found. The statistics of a column that is not in it are all 0.
-     * @param behaviour before the fourth version, a warm start keeps the values that have left the table
+     *
      */
-    TargetEncoding fitted(Map<Long, LongSums> kept, TableScan scan, Behaviour behaviour) {
+    TargetEncoding fitted(Map<Long, LongSums> kept, TableScan scan) {
         Map<Integer, Sums> all = new HashMap<>();
         List<Derived> derived = new ArrayList<>(preprocessing.derived());
         for (int i : columns()) {
@@ -116,9 +110,16 @@ record TargetEncoding(
                     Vocabularies.fewestRowsOfAnId(scan),
                     isOfCells(column(i)) ? PRIOR_ROWS_OF_A_CELL : LabelTargets.PRIOR_ROWS);
             all.put(i, own);
-            derived.set(i, table(column(i), own, behaviour));
+            derived.set(i, table(column(i), own));
         }
         return new TargetEncoding(preprocessing.withDerived(derived), header, targets, classWeights, folding, all);
+    }
+
+    /** Does the same for a preprocessing that has its statistics, and keeps them. */
+    TargetEncoding refitted(Map<Long, LongSums> found, TableScan scan) {
+        Map<Long, LongSums> kept = new HashMap<>(found);
+        kept.keySet().removeIf(index -> column(index.intValue()).keys().length == 0);
+        return new TargetEncoding(preprocessing, header, targets, classWeights, folding, fitted(kept, scan).sums);
     }
 
     /** Returns the same without the texts of categories, which {@link #records} does not need. */
@@ -204,13 +205,10 @@ record TargetEncoding(
     }
 
     /** A warm start keeps the inherited numbers of the values of which it has less than a quarter of the rows, as far as there is room. */
-    private LabelStatistics table(LabelStatistics inherited, Sums of, Behaviour behaviour) {
+    private LabelStatistics table(LabelStatistics inherited, Sums of) {
         LongSums own = of.ofValues;
-        long[] keys = LongStream.concat(
-                        IntStream.range(0, own.size()).mapToLong(own::key),
-                        LongStream.of(inherited.keys())
-                                .filter(key ->
-                                        own.find(key) < 0 && !behaviour.has(BehaviourChange.ADAPTING_WARM_START)))
+        long[] keys = IntStream.range(0, own.size())
+                .mapToLong(own::key)
                 .limit(mostValues(inherited))
                 .sorted()
                 .toArray();

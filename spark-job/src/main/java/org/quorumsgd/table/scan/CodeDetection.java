@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.ToDoubleBiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
@@ -62,8 +61,8 @@ public record CodeDetection(SelectedColumns columns, SampleColumns sample, doubl
                 && length <= BinFitter.LONGEST_BINNED;
     }
 
-    /** Returns the numbers that are stated or found to be codes. Earlier behaviours have no test of the detail. */
-    List<Slot> codes(Optional<DetailDetection> detail) {
+    /** Returns the numbers that are stated or found to be codes.  */
+    List<Slot> codes(DetailDetection detail) {
         Map<Slot, Verdict> verdicts = new LinkedHashMap<>();
         for (int i = 0; i < columns.features().size(); i++) {
             Feature feature = columns.features().get(i);
@@ -74,9 +73,7 @@ public record CodeDetection(SelectedColumns columns, SampleColumns sample, doubl
                         slot,
                         feature.stated().of(j).isCategorical()
                                 ? Verdict.CODE
-                                : looksAt(feature, j, length)
-                                        ? verdict(slot, feature.name(), detail.isPresent())
-                                        : Verdict.NUMBER);
+                                : looksAt(feature, j, length) ? verdict(slot, feature.name()) : Verdict.NUMBER);
             }
         }
         verdicts.values().removeIf(Verdict.NUMBER::equals);
@@ -86,8 +83,7 @@ public record CodeDetection(SelectedColumns columns, SampleColumns sample, doubl
                 .toList();
         return verdicts.keySet().stream()
                 .filter(slot -> verdicts.get(slot) == Verdict.CODE
-                        || detail.isEmpty()
-                        || detail.get().valuesPay(slot, Stream.concat(verdicts.keySet().stream(), texts.stream())))
+                        || detail.valuesPay(slot, Stream.concat(verdicts.keySet().stream(), texts.stream())))
                 .toList();
     }
 
@@ -98,7 +94,7 @@ public record CodeDetection(SelectedColumns columns, SampleColumns sample, doubl
     }
 
     /** Rows with the same code have similar labels, and rows with neighbouring codes do not. */
-    private Verdict verdict(Slot slot, String name, boolean knowsAmounts) {
+    private Verdict verdict(Slot slot, String name) {
         double[] x = sample.of(slot);
         double largest =
                 columns.features().get(slot.feature()).storage().isIntegral() ? Double.MAX_VALUE : Code.LARGEST;
@@ -122,7 +118,7 @@ public record CodeDetection(SelectedColumns columns, SampleColumns sample, doubl
         boolean isLikely = isPartial()
                 && repeats(groups)
                 && (NAME_OF_A_CODE.matcher(name).matches()
-                        || (spikes(groups).count() >= 10 && !(knowsAmounts && isOftenRound(x, groups))));
+                        || (spikes(groups).count() >= 10 && !isOftenRound(x, groups)));
         return isLikely ? Verdict.CODE : isShown ? Verdict.CODE_IF_IT_PAYS : Verdict.NUMBER;
     }
 

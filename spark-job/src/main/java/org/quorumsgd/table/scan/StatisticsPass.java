@@ -14,8 +14,6 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.storage.StorageLevel;
 import org.apache.spark.unsafe.types.UTF8String;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.reading.MergeTree;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.run.Part;
@@ -31,9 +29,10 @@ import org.quorumsgd.task.Link;
  *
  * @param link {@code SOFTMAX} if the label's values are classes, which are counted
  * @param range the labels that are valid
+ * @param hashesTime whether the time column is no feature, and so missing from the hash of a row
  */
 public record StatisticsPass(
-        SelectedColumns columns, Link link, LabelRange range, RowHash hash, RowSplit split, Behaviour behaviour)
+        SelectedColumns columns, Link link, LabelRange range, RowHash hash, RowSplit split, boolean hashesTime)
         implements Serializable {
     static final int BLOCK_BYTES = 1 << 20;
 
@@ -65,15 +64,14 @@ public record StatisticsPass(
                         .filter(feature ->
                                 columns.binned() && !scan.column(feature).isComplete())
                         .toArray();
-                Optional<DetailDetection> detail = columns.derives() && behaviour.has(BehaviourChange.PLACES_AND_TIMES)
-                        ? Optional.of(new DetailDetection(detection))
-                        : Optional.empty();
-                List<Slot> codes = columns.derives() ? detection.codes(detail) : List.of();
+                Optional<DetailDetection> detail =
+                        columns.binned() ? Optional.of(new DetailDetection(detection)) : Optional.empty();
+                List<Slot> codes = detail.map(detection::codes).orElse(List.of());
                 try (CountedValues counted =
-                        new ValueCounter(selected.sparkSession(), found, scan, behaviour).count(large, codes)) {
+                        new ValueCounter(selected.sparkSession(), found, scan).count(large, codes)) {
                     return new Result(
                             scan,
-                            Vocabularies.of(counted, codes, new IdRule(columns, scan, detection), targets, behaviour),
+                            Vocabularies.of(counted, codes, new IdRule(columns, scan, detection), targets),
                             targets,
                             detection,
                             detail.map(test -> test.find(codes)).orElse(DetailDetection.Detail.NONE));

@@ -15,6 +15,7 @@ import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Part;
+import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.split.PositionSketch;
 import org.quorumsgd.table.column.ColumnScan;
 import org.quorumsgd.table.column.Feature;
@@ -48,6 +49,7 @@ public final class TableScan implements Serializable {
     private long badOffsets;
     private long skipped;
     private long checksum;
+    private long sourceChecksum;
     private double lastTime = -Float.MAX_VALUE;
     private String unknownSplit = "";
 
@@ -79,6 +81,8 @@ public final class TableScan implements Serializable {
         boolean training = part == Part.TRAINING;
         count(row, part, selected, pass.range());
         checksum += checksum(rowHash, part.ordinal());
+        long ofTime = pass.hashesTime() ? Double.doubleToLongBits(row.getDouble(Role.TIME.place())) : 0;
+        sourceChecksum += checksum(RandomStreams.absorb(pass.hash().ofSource(row, rowHash), ofTime), part.ordinal());
         columnChecksums.add(row, pass.hash().ofLabel(row), selected);
         if (pass.link() == Link.SOFTMAX) {
             countClass(selected.label(row), part);
@@ -93,7 +97,7 @@ public final class TableScan implements Serializable {
                 }
             }
         }
-        if (training && selected.derives()) {
+        if (training && selected.binned()) {
             numbers.add(row, selected);
             double time = row.getDouble(Role.TIME.place());
             lastTime = time > lastTime && time < Float.MAX_VALUE ? time : lastTime;
@@ -165,6 +169,7 @@ public final class TableScan implements Serializable {
         badOffsets += other.badOffsets;
         skipped += other.skipped;
         checksum += other.checksum;
+        sourceChecksum += other.sourceChecksum;
         columnChecksums.add(other.columnChecksums);
         lastTime = Math.max(lastTime, other.lastTime);
         unknownSplit = unknownSplit.isEmpty() ? other.unknownSplit : unknownSplit;
@@ -218,6 +223,11 @@ public final class TableScan implements Serializable {
     /** Returns a sum over all rows that changes with any of their values or splits, but not with their order. */
     public long checksum() {
         return checksum;
+    }
+
+    /** Returns a hash of all that is read from the rows, and of their splits. It does not depend on their order. */
+    String sha256() {
+        return QuorumHash.sha256(sourceChecksum);
     }
 
     /** Returns the {@link ColumnChecksums}. */

@@ -10,17 +10,16 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.SplitBy;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.reading.Precedent;
 import org.quorumsgd.reading.TableOpener;
-import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Part;
-import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.split.SplitFitter;
 import org.quorumsgd.split.TableSplit;
 import org.quorumsgd.table.column.Feature;
@@ -38,6 +37,7 @@ import org.quorumsgd.task.LabelRange;
  * @param strays the labels that only test rows have; these rows are left out
  * @param strayRows their number
  * @param guesses a line for each choice that the user may not have meant
+ * @param sha256 of the rows and their splits, before any are numbered or left out
  */
 public record TableSource(
         TablePlan plan,
@@ -49,19 +49,22 @@ public record TableSource(
         StatisticsPass.Result statistics,
         List<String> strays,
         long strayRows,
-        List<String> guesses) {
+        List<String> guesses,
+        String sha256) {
     private static final int MOST_NAMED = 5;
 
     /**
      * Reads the table that a plan names.
      *
+     * @param fitted the preprocessing of the run, if it has begun; its columns and classes are then the table's
      * @throws InvalidInputException with every problem of the table
      */
     public static TableSource scan(
-            SparkSession session, TablePlan plan, Optional<TableReading> known, Optional<SplitRule> rule) {
-        TableSource source = asPlanned(session, plan, known, rule);
+            SparkSession session, TablePlan given, Precedent precedent, Optional<Preprocessing> fitted) {
+        TablePlan plan = fitted.map(own -> given.with(own.task())).orElse(given);
+        TableSource source = asPlanned(session, plan, precedent, fitted);
         return source.orderingDate()
-                .map(date -> asPlanned(session, plan.withTime(date), known, rule)
+                .map(date -> asPlanned(session, plan.withTime(date), precedent, fitted)
                         .guessing(List.of("All test rows are later in " + date
                                 + " than the training rows, so the table is ordered by it, as with "
                                 + Keys.DATA_TIME_COLUMN.name() + " = " + date + " and " + Keys.DATA_SPLIT_BY.name()
@@ -83,16 +86,18 @@ public record TableSource(
         List<String> all = Stream.concat(guesses.stream(), more.stream())
                 .map(PlainLine::of)
                 .toList();
-        return new TableSource(plan, reader, columns, split, rows, hash, statistics, strays, strayRows, all);
+        return new TableSource(plan, reader, columns, split, rows, hash, statistics, strays, strayRows, all, sha256);
     }
 
     private static TableSource asPlanned(
-            SparkSession session, TablePlan plan, Optional<TableReading> known, Optional<SplitRule> rule) {
-        TableOpener reader = new TableOpener(plan.source(), known);
+            SparkSession session, TablePlan plan, Precedent precedent, Optional<Preprocessing> fitted) {
+        TableOpener reader = new TableOpener(plan.source(), precedent);
         Dataset<Row> table = reader.open(session);
-        SplitFitter fitter = new SplitFitter(table, reader.indices(session), plan.source(), rule);
-        SelectedColumns named = SelectedColumns.of(table.schema(), plan, fitter.notFeatures());
-        return scan(session, plan, reader, table, fitter, ofPreset(named, table, reader.openTest(session), plan));
+        SplitFitter fitter = new SplitFitter(table, reader.indices(session), plan.source(), precedent);
+        SelectedColumns named = fitted.map(own -> SelectedColumns.of(table.schema(), plan, own))
+                .orElseGet(() -> SelectedColumns.of(table.schema(), plan, fitter.notFeatures()));
+        return scan(session, plan, reader, table, fitter, ofPreset(named, table, reader.openTest(session), plan))
+                .withoutStrays(fitted.map(Preprocessing::classes).orElse(List.of()));
     }
 
     private static TableSource scan(
@@ -116,7 +121,7 @@ public record TableSource(
                 new RandomStreams(0).key(Purpose.SPLIT, 0, 0),
                 columns,
                 false,
-                columns.derives() && split.rule().by() != SplitBy.FEATURES,
+                columns.binned() && split.rule().by() != SplitBy.FEATURES,
                 hashed.stream().map(features::indexOf).toList());
 
         Dataset<Row> rows = select(columns, split, table, reader.openTest(session));
@@ -128,20 +133,22 @@ public record TableSource(
                     .guessing(NestedDoubts.ofArrays(columns, found, first.scan()));
         }
         TableSplit confirmed = first.scan().positions().showsDistinctRows() ? split : fitter.confirmed(split);
+        boolean stays = confirmed.equals(split);
+        Dataset<Row> selected = stays ? rows : select(columns, confirmed, table, reader.openTest(session));
+        StatisticsPass.Result scanned =
+                stays ? first : pass(plan, columns, hash, confirmed).over(selected);
         TableSource source = new TableSource(
                 plan,
                 reader,
                 columns,
                 confirmed,
-                rows,
+                selected,
                 hash,
-                first,
+                scanned,
                 List.of(),
                 0,
-                NestedDoubts.ofStructs(table.schema(), columns, first.scan()));
-        if (!confirmed.equals(split)) {
-            source = source.again(select(columns, confirmed, table, reader.openTest(session)), hash, List.of());
-        }
+                NestedDoubts.ofStructs(table.schema(), columns, first.scan()),
+                scanned.scan().sha256());
         new TableChecks(
                         columns,
                         source.scan(),
@@ -149,19 +156,17 @@ public record TableSource(
                         plan.target().range())
                 .run();
         // Copies have one hash, which would give them all to one agent.
-        if (columns.binned() && source.scan().isMostlyCopies()) {
-            source = source.again(RowHash.withCopyNumbers(source.rows), hash.withCopiesNumbered(), List.of());
-        }
-        return plan.behaviour().has(BehaviourChange.TRAINING_CLASSES) ? source.withoutStrays() : source;
+        return columns.binned() && source.scan().isMostlyCopies()
+                ? source.again(RowHash.withCopyNumbers(source.rows), hash.withCopiesNumbered(), List.of())
+                : source;
     }
 
     private static SelectedColumns ofPreset(
             SelectedColumns named, Dataset<Row> table, Optional<Dataset<Row>> test, TablePlan plan) {
-        if (plan.derives()) {
-            return named.binned(table)
-                    .deriving(table.schema(), test.orElse(table).schema(), plan);
-        }
-        return plan.binned() ? named.binned(table) : named;
+        return plan.binned()
+                ? named.binned(table)
+                        .deriving(table.schema(), test.orElse(table).schema(), plan)
+                : named;
     }
 
     private static Dataset<Row> select(
@@ -178,7 +183,8 @@ public record TableSource(
                 plan.target().range(),
                 hash,
                 new RowSplit(split.rule()),
-                plan.behaviour());
+                columns.features().stream()
+                        .noneMatch(feature -> feature.name().equals(plan.roles().time())));
     }
 
     private TableSource again(Dataset<Row> others, RowHash by, List<String> without) {
@@ -186,12 +192,14 @@ public record TableSource(
         StatisticsPass.Result next = pass(plan, columns, by, split).over(others);
         long lost =
                 without.isEmpty() ? 0 : scan().count(Part.TEST) - next.scan().count(Part.TEST);
-        return new TableSource(plan, reader, columns, split, others, by, next, without, lost, guesses);
+        return new TableSource(plan, reader, columns, split, others, by, next, without, lost, guesses, sha256);
     }
 
     /** A label that only test rows have is no class, because the test rows must not shape the model. */
-    private TableSource withoutStrays() {
-        List<String> found = scan().labelsOnlyInTest();
+    private TableSource withoutStrays(List<String> classes) {
+        List<String> found = scan().labelsOnlyInTest().stream()
+                .filter(label -> !classes.contains(label))
+                .toList();
         if (found.isEmpty()) {
             return this;
         }

@@ -19,12 +19,9 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.expressions.Window;
 import org.apache.spark.sql.functions;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.compat.SparkLine;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.run.Part;
 import scala.Tuple2;
 
@@ -33,7 +30,7 @@ import scala.Tuple2;
  *
  * @param found what the partitions of a {@link StatisticsPass} have yielded
  */
-record ValueCounter(SparkSession session, JavaRDD<Serializable> found, TableScan scan, Behaviour behaviour) {
+record ValueCounter(SparkSession session, JavaRDD<Serializable> found, TableScan scan) {
     CountedValues count(int[] largeTexts, List<Slot> codes) {
         JavaRDD<TextCounts> blocks =
                 JavaSparkContext.fromSparkContext(found.context()).emptyRDD();
@@ -82,15 +79,7 @@ record ValueCounter(SparkSession session, JavaRDD<Serializable> found, TableScan
                 .groupBy("feature", "text")
                 .agg(functions.sum("rows").as("rows"))
                 .filter(col("rows").geq(Vocabularies.fewestRows(scan)));
-        if (!behaviour.has(BehaviourChange.SIZED_VOCABULARIES)) { // which break ties by the text
-            frequent = frequent.withColumn(
-                            "rank",
-                            functions
-                                    .row_number()
-                                    .over(Window.partitionBy("feature")
-                                            .orderBy(col("rows").desc(), col("text"))))
-                    .filter(col("rank").leq(Vocabularies.MOST_CATEGORIES));
-        }
+
         return frequent.queryExecution()
                 .toRdd()
                 .toJavaRDD()

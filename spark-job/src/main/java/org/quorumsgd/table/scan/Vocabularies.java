@@ -7,8 +7,6 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.table.column.ColumnScan;
 import org.quorumsgd.table.column.Feature;
@@ -32,16 +30,13 @@ public record Vocabularies(
     static final int MOST_CATEGORIES = 1 << 22;
 
     /**
-     * Collects the values that will get weights or statistics. Before the fourth behaviour, a model knows further ones.
+     * Collects the values that will get weights or statistics.
      *
      * @throws InvalidInputException if the driver has no room for them
      */
-    static Vocabularies of(
-            CountedValues counted, List<Slot> codes, IdRule rule, LabelTargets targets, Behaviour behaviour) {
-        if (!behaviour.has(BehaviourChange.SIZED_VOCABULARIES)
-                || !rule.selected().derives()) {
-            return new Vocabularies(
-                    rule.scan(), codes, Map.of(), counted.collect(slot -> CountHistogram.Cut.NONE), 1 << 20);
+    static Vocabularies of(CountedValues counted, List<Slot> codes, IdRule rule, LabelTargets targets) {
+        if (!rule.selected().binned()) {
+            return new Vocabularies(rule.scan(), codes, Map.of(), Map.of(), 0);
         }
         Vocabularies sizes = new Vocabularies(rule.scan(), codes, counted.histograms(), Map.of(), 0);
         List<Feature> features = rule.selected().features();

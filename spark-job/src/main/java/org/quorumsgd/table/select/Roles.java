@@ -13,6 +13,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.task.Link;
+import org.quorumsgd.task.Task;
 import org.quorumsgd.values.ColumnType;
 
 /**
@@ -51,6 +52,21 @@ public record Roles(
                 isExposure,
                 skipsWeightless,
                 subtractsOffset,
+                scalesRobustly);
+    }
+
+    Roles with(Task fitted) {
+        boolean weighs = !fitted.weightColumn().isEmpty();
+        return new Roles(
+                labels,
+                weight,
+                offset,
+                split,
+                time,
+                entity,
+                isExposure,
+                weighs,
+                fitted.subtractsOffset(),
                 scalesRobustly);
     }
 

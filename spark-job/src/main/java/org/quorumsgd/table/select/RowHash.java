@@ -10,6 +10,7 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.expressions.Window;
 import org.apache.spark.sql.functions;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.table.column.Feature;
 import org.quorumsgd.table.column.NumberStorage;
 import org.quorumsgd.table.column.TextKind;
 
@@ -39,6 +40,24 @@ public record RowHash(long key, SelectedColumns columns, boolean numbered, boole
                     : columns.features().get(i).kind().hash(hash, row, place, exact);
         }
         return numbered ? RandomStreams.absorb(hash, row.getInt(row.numFields() - 1)) : hash;
+    }
+
+    /**
+     * Returns a hash of all that is read from a row, by which a run knows its table again.
+     *
+     * @param own the result of {@link #of}
+     */
+    public long ofSource(InternalRow row, long own) {
+        long hash = own;
+        for (int label = 0; !columns.labelIsText() && label < columns.labels().size(); label++) {
+            hash = RandomStreams.absorb(hash, Double.doubleToLongBits(columns.number(row, label) + 0.0));
+        }
+        List<Feature> all = columns.features();
+        for (int i = 0; features.size() < all.size() && i < all.size(); i++) {
+            int place = Role.placeOfFeature(i);
+            hash = row.isNullAt(place) ? hash : all.get(i).kind().hash(hash + i, row, place, true);
+        }
+        return hash;
     }
 
     /** Returns the hash of a row's label alone. */

@@ -9,6 +9,7 @@ import static org.apache.spark.sql.functions.when;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.reading.StructFields;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TableReading;
@@ -46,16 +48,11 @@ import org.quorumsgd.table.column.TextKind;
  *
  * @param roles what is learnt; an offset is also the last of the features
  * @param binned whether the table preset preprocesses the columns
- * @param derives whether it also makes {@link org.quorumsgd.features.Derived} columns, as it does from behaviour 3 on
+ *
  * @param elementNames see {@link ColumnStatements#elementNames}
  */
 public record SelectedColumns(
-        Roles roles,
-        boolean labelIsText,
-        List<Feature> features,
-        boolean binned,
-        boolean derives,
-        Map<String, String> elementNames)
+        Roles roles, boolean labelIsText, List<Feature> features, boolean binned, Map<String, String> elementNames)
         implements Serializable {
 
     /** The largest number of dense features. */
@@ -68,8 +65,26 @@ public record SelectedColumns(
     /** @throws org.quorumsgd.config.InvalidInputException with every column that is not there or cannot be learnt from */
     public static SelectedColumns of(StructType schema, TablePlan plan, List<String> notFeatures) {
         Problems problems = new Problems();
+        plan.roles().check(schema, plan.target(), problems);
+        return of(schema, plan, matching(schema, plan, notFeatures, problems), problems);
+    }
+
+    /** Selects the columns that a run has fitted. */
+    public static SelectedColumns of(StructType schema, TablePlan plan, Preprocessing fitted) {
+        Problems problems = new Problems();
+        plan.roles().check(schema, plan.target(), problems);
+        List<String> names = fitted.columns().stream()
+                .limit(fitted.columns().size() - (plan.roles().offset().isEmpty() ? 0L : 1L))
+                .map(column -> column.name())
+                .toList();
+        names.forEach(name -> isThere(List.of(schema.fieldNames()), "feature of the run", name, problems));
+        problems.throwIfAny();
+        return of(schema, plan, names, problems);
+    }
+
+    private static Set<String> matching(
+            StructType schema, TablePlan plan, List<String> notFeatures, Problems problems) {
         Roles roles = plan.roles();
-        roles.check(schema, plan.target(), problems);
         List<String> names = Arrays.asList(schema.fieldNames());
 
         Set<String> chosen = new LinkedHashSet<>();
@@ -77,11 +92,11 @@ public record SelectedColumns(
             boolean without = pattern.startsWith("!");
             String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
             List<String> matched = names.stream()
-                    .filter(name -> TableOpener.matches(pattern, schema, name, plan.behaviour())
+                    .filter(name -> TableOpener.matches(pattern, schema, name)
                             && !StructFields.isExpanded(schema, schema.apply(name)))
                     .filter(name -> !(roles.has(name)
                                     || StructFields.withOuter(schema, name).anyMatch(notFeatures::contains))
-                            || TableOpener.names(pattern, name, plan.behaviour()))
+                            || TableOpener.names(pattern, name))
                     .sorted() // JSON has columns in this order, others may have any
                     .toList();
             if (matched.isEmpty()) {
@@ -102,6 +117,11 @@ public record SelectedColumns(
                     roles.offset(),
                     "columns other than the " + roles.offsetName() + "; copy it to use it as a feature too");
         }
+        return chosen;
+    }
+
+    private static SelectedColumns of(StructType schema, TablePlan plan, Collection<String> chosen, Problems problems) {
+        Roles roles = plan.roles();
         List<Feature> features = new ArrayList<>();
         for (String name : chosen) {
             StructField field = schema.apply(name);
@@ -130,7 +150,7 @@ public record SelectedColumns(
             features.add(new Feature(roles.offset(), NumberKind.FLOAT));
         }
         boolean isText = schema.apply(roles.labels().get(0)).dataType() instanceof StringType;
-        return new SelectedColumns(roles, isText, features, false, false, Map.of());
+        return new SelectedColumns(roles, isText, features, false, Map.of());
     }
 
     public List<String> labels() {
@@ -159,7 +179,7 @@ public record SelectedColumns(
                 .map(feature ->
                         isLongVector(table, feature.name()) ? new Feature(feature.name(), new SparseKind()) : feature)
                 .toList();
-        return new SelectedColumns(roles, labelIsText, kept, true, false, Map.of());
+        return new SelectedColumns(roles, labelIsText, kept, true, Map.of());
     }
 
     /** Returns the binned columns with their stated kinds, and with all the digits that the table and its test table have. */
@@ -179,7 +199,7 @@ public record SelectedColumns(
                             .dataType()));
             exact.add(new Feature(feature.name(), feature.kind().as(stated.of(0), storage), stated));
         }
-        return new SelectedColumns(roles, labelIsText, exact, true, true, statements.elementNames());
+        return new SelectedColumns(roles, labelIsText, exact, true, statements.elementNames());
     }
 
     /** Returns the same with lists in place of the arrays of integers that differ in length, unless the user has said what they are. */
@@ -193,7 +213,7 @@ public record SelectedColumns(
                 all.set(i, new Feature(name, new ListKind()));
             }
         }
-        return new SelectedColumns(roles, labelIsText, all, binned, derives, elementNames);
+        return new SelectedColumns(roles, labelIsText, all, binned, elementNames);
     }
 
     /** Returns the offset or exposure in a row of {@link #select}, or 0 if there is none. */

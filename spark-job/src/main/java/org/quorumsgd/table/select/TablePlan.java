@@ -4,11 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ClassWeights;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.Detection;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
@@ -18,6 +15,7 @@ import org.quorumsgd.task.LabelRange;
 import org.quorumsgd.task.Link;
 import org.quorumsgd.task.Losses;
 import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.task.Task;
 
 /**
  * All settings that decide how a table is read, fitted and coded. That code sees no others, so runs with equal plans share its results.
@@ -27,7 +25,7 @@ import org.quorumsgd.task.NetworkLoss;
  * @param kinds the entries of {@code data.column-kinds}
  * @param constraints those of {@code data.monotone-constraints}
  * @param binned whether the table preset preprocesses the columns
- * @param sortsCopies whether copies of a row are put in the order of their splits
+ *
  * @param findsTime whether a date in which the test rows follow all others becomes the time column
  */
 public record TablePlan(
@@ -39,7 +37,7 @@ public record TablePlan(
         List<String> constraints,
         boolean binned,
         boolean standardizes,
-        boolean sortsCopies,
+
         int backgroundRows,
         boolean findsTime) {
     /**
@@ -70,9 +68,7 @@ public record TablePlan(
         boolean binned = run.value(Keys.MODEL_PRESET) == ModelPreset.TABLE;
         Target target = target(run);
         return new TablePlan(
-                run.only(key -> key.name().startsWith("data.")
-                        || key == Keys.BEHAVIOUR
-                        || (binned && key == Keys.MODEL_PRESET)),
+                run.only(key -> key.name().startsWith("data.") || (binned && key == Keys.MODEL_PRESET)),
                 roles(run, target),
                 target,
                 run.value(Keys.DATA_FEATURES),
@@ -80,10 +76,8 @@ public record TablePlan(
                 run.value(Keys.DATA_MONOTONE_CONSTRAINTS),
                 binned,
                 run.value(Keys.DATA_STANDARDIZE),
-                run.value(Keys.DATA_DETECTION) == Detection.FULL,
                 run.value(Keys.DATA_BACKGROUND_ROWS),
                 binned
-                        && run.behaviour().has(BehaviourChange.LATER_TEST_ROWS)
                         && !run.value(Keys.SELECTION_REFIT)
                         && (run.value(Keys.DATA_TEST_PATH).isPresent()
                                 || run.value(Keys.DATA_SPLIT_COLUMN).isPresent())
@@ -97,18 +91,17 @@ public record TablePlan(
 
     /** Returns this plan with a time column. */
     public TablePlan withTime(String column) {
+        return with(source.withTimeColumn(column), roles.withTime(column), false);
+    }
+
+    /** Returns the plan of a run that has fitted this task. */
+    public TablePlan with(Task fitted) {
+        return with(source, roles.with(fitted), findsTime);
+    }
+
+    private TablePlan with(Configuration keys, Roles others, boolean finds) {
         return new TablePlan(
-                source.withTimeColumn(column),
-                roles.withTime(column),
-                target,
-                features,
-                kinds,
-                constraints,
-                binned,
-                standardizes,
-                sortsCopies,
-                backgroundRows,
-                false);
+                keys, others, target, features, kinds, constraints, binned, standardizes, backgroundRows, finds);
     }
 
     private static Target target(Configuration run) {
@@ -133,7 +126,7 @@ public record TablePlan(
         List<String> several = run.value(Keys.DATA_LABEL_COLUMNS);
         List<String> labels = several.isEmpty() ? List.of(run.value(Keys.DATA_LABEL_COLUMN)) : several;
         boolean isExposure = run.value(Keys.DATA_EXPOSURE_COLUMN).isPresent();
-        boolean scalesRobustly = run.behaviour().has(BehaviourChange.ROBUST_LABEL_SCALE);
+
         return new Roles(
                 labels.stream().map(ComposedText::of).toList(),
                 column.apply(Keys.DATA_WEIGHT_COLUMN),
@@ -142,22 +135,8 @@ public record TablePlan(
                 column.apply(Keys.DATA_TIME_COLUMN),
                 column.apply(Keys.DATA_ENTITY_COLUMN),
                 isExposure,
-                run.behaviour().has(BehaviourChange.WEIGHTED_LABELS),
-                scalesRobustly && run.value(Keys.DATA_OFFSET_COLUMN).isPresent() && target.link() == Link.IDENTITY,
-                scalesRobustly && target.ofNumbers.filter(NetworkLoss::isRobust).isPresent());
-    }
-
-    public Behaviour behaviour() {
-        return source.behaviour();
-    }
-
-    /** Returns whether the table preset makes {@link org.quorumsgd.features.Derived} columns. */
-    public boolean derives() {
-        return binned && behaviour().has(BehaviourChange.DERIVED_COLUMNS);
-    }
-
-    /** Returns whether it also has the rules of {@link BehaviourChange#PLACES_AND_TIMES}. */
-    public boolean knowsPlacesAndTimes() {
-        return binned && behaviour().has(BehaviourChange.PLACES_AND_TIMES);
+                true,
+                run.value(Keys.DATA_OFFSET_COLUMN).isPresent() && target.link() == Link.IDENTITY,
+                target.ofNumbers.filter(NetworkLoss::isRobust).isPresent());
     }
 }

@@ -114,7 +114,7 @@ final class ImageSplitTest {
                 "test",
                 List.of());
         TableData table = TableData.open(session, ofTable);
-        List<Integer> rows = table.test(session, table.preprocessing()).collectAsList().stream()
+        List<Integer> rows = table.test(session).collectAsList().stream()
                 .map(row -> (int) row.getDouble(0))
                 .sorted()
                 .toList();

@@ -81,22 +81,19 @@ final class ColumnFitterTest {
         assertThat(named(columns, "near_id").pooledShare()).isEqualTo(0.1);
         assertThat(named(columns, "zip").transform()).isEqualTo(new Transform.Lookup(0, true, false, false));
         assertThat(named(columns, "zip").categories()).hasSize(1200);
-        assertThat(named(fit(session.sql(EVERY_KIND), "behaviour=2").columns(), "zip")
-                        .transform())
-                .isEqualTo(new Transform.Lookup(1200, false, false, true));
+
         assertThat(named(columns, "review").kind()).isEqualTo(Column.Kind.TEXT);
         assertThat(named(columns, "hashed").transform()).isEqualTo(new Transform.Entries(1 << 18, 4));
     }
 
     /** Each day has a level of its own, beside a wave of 60 days or a steady growth. */
     @ParameterizedTest
-    @CsvSource({"sin(id / 4000 * 6.28), 5, false", "sin(id / 4000 * 6.28), 4, true", "id / 4000, 5, true"})
-    void aDateKeepsItsTrendOnlyIfTheNewestLevelLasts(String level, int behaviour, boolean keeps) {
+    @CsvSource({"sin(id / 4000 * 6.28), false", "id / 4000, true"})
+    void aDateKeepsItsTrendOnlyIfTheNewestLevelLasts(String level, boolean keeps) {
         Dataset<Row> rows = session.sql("SELECT date_add('2024-01-01', int(id div 66)) day, " + level
                 + " + hash(id div 66) / 2e9 + hash(id, 1) / 2e9 y FROM range(20000)");
 
-        Column day =
-                named(fit(rows, "model.loss=squared", "behaviour=" + behaviour).columns(), "day");
+        Column day = named(fit(rows, "model.loss=squared").columns(), "day");
 
         assertThat(((Transform.Bins) day.transform())
                         .binned().stream().anyMatch(number -> number.part() == CalendarPart.NONE))
@@ -143,7 +140,7 @@ final class ColumnFitterTest {
         // Whole cells would give a multiple of 500. The counts' standard deviations are 25 and 23.
         assertThat(data.testRows()).isBetween(675L, 925L);
         assertThat(data.validationRows()).isBetween(525L, 755L);
-        assertThat(data.test(session, data.preprocessing()).distinct().count()).isEqualTo(8);
+        assertThat(data.test(session).distinct().count()).isEqualTo(8);
     }
 
     /** There are more rows than the sample holds, and more texts than the first pass counts. */

@@ -25,8 +25,7 @@ final class PositiveClassTest {
         "fraud, ok, fraud, fraud, data.positive-class = ok, ok",
         "0, 1, 1, '', data.positive-class = false, 0",
         "1, 2, 2, '', data.positive-class = 1.0, 1",
-        "fraud, ok, fraud, fraud, selection.threshold = 0.3, second",
-        "fraud, ok, fraud, '', behaviour = 2, second"
+        "fraud, ok, fraud, fraud, selection.threshold = 0.3, second"
     })
     void theFirstRuleThatAppliesDecides(
             String first, String second, String rare, String before, String setting, String expected) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.DoubleBinaryOperator;
 import java.util.stream.DoubleStream;
@@ -41,7 +40,7 @@ final class DetailDetectionTest {
         Arrays.setAll(
                 y, row -> label.applyAsDouble(values[0][0][row], values[1][0][row]) + 0.3 * random.nextGaussian());
         return new CodeDetection(
-                new SelectedColumns(roles, false, features, true, true, Map.of()),
+                new SelectedColumns(roles, false, features, true, Map.of()),
                 new SampleColumns(new double[ROWS], times, entities, new double[ROWS][], values, new int[3][ROWS]),
                 new double[][] {y},
                 rows);
@@ -60,7 +59,7 @@ final class DetailDetectionTest {
 
     private List<Slot> codes(long rows, DoubleBinaryOperator label) {
         CodeDetection detection = detection(rows, label);
-        return detection.codes(Optional.of(new DetailDetection(detection)));
+        return detection.codes(new DetailDetection(detection));
     }
 
     @Test

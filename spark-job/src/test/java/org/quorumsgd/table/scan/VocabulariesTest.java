@@ -18,6 +18,7 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.LabelStatistics;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.reading.Precedent;
 import org.quorumsgd.table.LocalSession;
 import org.quorumsgd.table.TableData;
 import org.quorumsgd.table.select.TablePlan;
@@ -37,7 +38,7 @@ final class VocabulariesTest {
                     data { table = ids, label-column = y, test-fraction = 0, validation-fraction = 0, column-kinds = ["b=id", "code=id"] }
                     """, "test", List.of());
             Vocabularies found = TableSource.scan(
-                            session, TablePlan.of(configuration), Optional.empty(), Optional.empty())
+                            session, TablePlan.of(configuration), Precedent.NONE, Optional.empty())
                     .statistics()
                     .vocabularies();
             session.table("ids").repartition(2).localCheckpoint().createOrReplaceTempView("ids");

@@ -23,7 +23,6 @@ final class TablePlanTest {
     void whateverChangesTheRecordsOrTheirChecksChangesThePlan() {
         assertThat(List.of(
                         plan(),
-                        plan("behaviour=3"),
                         plan("model.preset=mlp"),
                         plan("data.test-fraction=0.3"),
                         plan("data.time-column=day"),

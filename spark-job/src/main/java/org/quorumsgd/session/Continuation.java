@@ -1,0 +1,68 @@
+package org.quorumsgd.session;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Quirk;
+import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.RecordedData;
+import org.quorumsgd.plan.RecordedRun;
+import org.quorumsgd.run.Manifest;
+import org.quorumsgd.workload.LoadedWorkload;
+
+/**
+ * The terms on which a run goes on from its directory.
+ *
+ * @param begunWith the release that began it, if that is another one
+ * @param quirks those that it still has
+ * @param warnings what the user should know of that
+ */
+record Continuation(Manifest before, Optional<String> begunWith, Set<Quirk> quirks, List<String> warnings) {
+
+    /**
+     * Checks the data, and sets the checkpoints aside if it is not known what their vectors mean.
+     *
+     * @throws org.quorumsgd.config.InvalidInputException when a data file is not what it was when the run began
+     */
+    static Continuation of(PlannedRun run, LoadedWorkload loaded) throws IOException {
+        RunDirectory directory = run.existingDirectory();
+        Manifest before = directory.manifest();
+        RecordedData data = new RecordedData(before, RecordedRun.SAME);
+        Optional<String> release = RecordedRun.otherRelease(before);
+        List<String> warnings = new ArrayList<>();
+        Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
+        if (before.quirks().contains(Quirk.HASHED_RECORDS)
+                && RecordedRun.table(directory).isEmpty()) {
+            boolean keepsScales = !before.quirks().contains(Quirk.OTHER_BINS_AND_SCALES)
+                    || run.experiment().configuration().value(Keys.MODEL_PYTHON).isPresent();
+            if (!(keepsScales
+                    && data.hasSameRecords(loaded)
+                    && before.parameters() == loaded.problem().dimension())) {
+                if (directory.hasCompleteCheckpoint()) {
+                    directory.setCheckpointsAside();
+                    warnings.add("Quorum " + before.release()
+                            + " began this run and did not store how it prepared the table, which may"
+                            + " differ today. The run trains again with its settings; its earlier files are in "
+                            + RunDirectory.SET_ASIDE + "/");
+                }
+                return new Continuation(before, release, quirks, warnings);
+            }
+        } else {
+            quirks.addAll(before.quirks());
+            quirks.removeAll(List.of(Quirk.HASHED_RECORDS, Quirk.OTHER_BINS_AND_SCALES, Quirk.FINAL_MODEL_APART));
+        }
+        if (!data.confirm(run.experiment().workload(), loaded)) {
+            warnings.add("It cannot be confirmed that the table is the one with which this run began");
+        }
+        if (release.isPresent() && before.begunWith() == null) {
+            warnings.add("This run was begun with Quorum " + release.get()
+                    + ", and its result may differ from that release's");
+        }
+        return new Continuation(before, release, quirks, warnings);
+    }
+}

@@ -81,7 +81,11 @@ public class EmbeddingRounds implements Objective {
     @Benchmark
     public RoundResult round() {
         RoundResult result = AgentRound.run(
-                state, new RoundPlan(0, steps, 0, 0, List.of(), true), CommonSignal.of(state.position()), RULES, this);
+                state,
+                new RoundPlan(0, steps, 0, 0, List.of(), true, null, 0),
+                CommonSignal.of(state.position()),
+                RULES,
+                this);
         state = result.state();
         return result;
     }

@@ -28,21 +28,9 @@ public record AgentState(
         Vector estimate,
         Vector optimiserState)
         implements Serializable {
-
-    /** Makes the state of an agent whose optimiser remembers only velocity and squares. */
-    public AgentState(
-            int agent,
-            long step,
-            Vector position,
-            Vector velocity,
-            Vector squares,
-            Vector statistics,
-            Vector estimate) {
-        this(agent, step, position, velocity, squares, statistics, estimate, HeapVector.zeros(0));
-    }
     /** Of an agent whose position the others know as it is. */
     public AgentState(int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics) {
-        this(agent, step, position, velocity, squares, statistics, HeapVector.zeros(0));
+        this(agent, step, position, velocity, squares, statistics, HeapVector.zeros(0), HeapVector.zeros(0));
     }
 
     /** Of an agent without squares. */

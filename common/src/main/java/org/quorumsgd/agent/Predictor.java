@@ -15,17 +15,7 @@ public interface Predictor {
      * @param bases what has been subtracted from each example's target in place of an offset, in the same unit; empty if nothing has
      */
     @SuppressWarnings("ArrayRecordComponent") // no one compares batches
-    record Batch(float[] values, float[] targets, float[] weights, float[] offsets, float[] bases) {
-        /** Makes a batch without bases. */
-        public Batch(float[] values, float[] targets, float[] weights, float[] offsets) {
-            this(values, targets, weights, offsets, new float[0]);
-        }
-
-        /** Makes a batch without weights and offsets. */
-        public Batch(float[] values, float[] targets) {
-            this(values, targets, new float[0], new float[0]);
-        }
-    }
+    record Batch(float[] values, float[] targets, float[] weights, float[] offsets, float[] bases) {}
 
     int size();
 

@@ -43,21 +43,10 @@ public record RoundPlan(
         learningRateFactors = List.copyOf(learningRateFactors);
     }
 
-    /** A round that is not steered. */
-    public RoundPlan(
-            int round,
-            int localSteps,
-            double strength,
-            double velocityStrength,
-            List<Double> learningRateFactors,
-            boolean fromQuorum) {
-        this(round, localSteps, strength, velocityStrength, learningRateFactors, fromQuorum, null, 0);
-    }
-
     /** A round in which agents step from where they stand. */
     public RoundPlan(
             int round, int localSteps, double strength, double velocityStrength, List<Double> learningRateFactors) {
-        this(round, localSteps, strength, velocityStrength, learningRateFactors, false);
+        this(round, localSteps, strength, velocityStrength, learningRateFactors, false, null, 0);
     }
 
     /** A round that couples positions only, at one learning rate for all. */

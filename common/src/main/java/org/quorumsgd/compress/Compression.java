@@ -10,7 +10,6 @@ import org.quorumsgd.vector.Slices;
  * share of each 65,536 coordinates and quantizes these. A message has one part for each of the {@link Slices}.
  *
  * @param share of the coordinates, in (0, 1]; below 1 each takes 2 bytes for its index
- *
  */
 public record Compression(Quantizer quantizer, double share) implements Serializable {
     /** Positions travel as they are, without messages. */

@@ -206,7 +206,7 @@ final class BatchSection {
                         .thenComparing(leaf -> String.join(".", leaf.path)))
                 .forEach(leaf -> {
                     String keyName = String.join(".", leaf.path.subList(path.size(), leaf.path.size()));
-                    Optional<Key<?>> key = Keys.find(keyName);
+                    Optional<Key<?>> key = Keys.find(keyName).or(() -> RetiredKeys.find(keyName));
                     if (key.isEmpty()) {
                         problems.unknown(keyName, name + " of " + origin);
                     } else if (key.get() == Keys.OUTPUT_DIR) {

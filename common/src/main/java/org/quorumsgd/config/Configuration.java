@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -166,25 +167,39 @@ public final class Configuration implements Serializable {
         return 2 * stated.size() >= Keys.all().size();
     }
 
-    /** Returns the configuration in which nothing is chosen anew: an open backend, and all keys that a preset would choose, have an earlier run's values. */
+    /** Returns the configuration in which all keys that a preset would choose have the values of another. */
     public Configuration withChoicesOf(Configuration earlier) {
-        if (leavesBackendOpen() && earlier.value(Keys.MODEL_BACKEND) == Backend.TORCH) {
-            return withBackend(Backend.TORCH);
-        }
-        return chooses ? derived(earlier.below(stated)) : this;
+        return chooses ? derived(earlier.below(stated, stated.keySet())) : this;
     }
 
-    /** Returns the configuration that continues a run. It has that run's values, apart from the stated ones that a run does not keep. */
-    public Configuration resuming(Configuration recorded) {
+    /**
+     * Returns the configuration that continues a run: that run's values, below the stated ones that a run does not keep. Unless a preset or a
+     * Python model chooses them, the keys that decide no result are as they are given here.
+     *
+     * @param withDefaults whether the same holds for all other keys
+     */
+    public Configuration resuming(Configuration recorded, boolean withDefaults) {
         Map<Key<?>, Object> own = new HashMap<>(stated);
+        for (Key<?> key : chooses ? List.<Key<?>>of() : keys) {
+            boolean isPlanned = recorded.decidesResult(key) || key.equals(Keys.EPOCHS);
+            if (!isPlanned || (withDefaults && !(key.equals(Keys.MODEL_BACKEND) && leavesBackendOpen()))) {
+                own.put(key, value(key));
+            }
+        }
         own.keySet().removeIf(Key::isKept);
-        return recorded.below(own).typed(typed).withRuleLoaded();
+        return recorded.below(own, stated.keySet()).typed(typed).withRuleLoaded();
     }
 
-    private Configuration below(Map<Key<?>, Object> others) {
+    /** @param meant the keys that count as stated even at their default */
+    private Configuration below(Map<Key<?>, Object> others, Set<Key<?>> meant) {
         Map<Key<?>, Object> all = new HashMap<>(values);
-        all.remove(Keys.PYTHON_REPRODUCIBLE, true); // which is stricter if it is stated
         all.putAll(others);
+        // To state these makes a run stricter, and its checkpoints' interval fixed.
+        for (Key<?> key : List.of(Keys.PYTHON_REPRODUCIBLE, Keys.CHECKPOINT_EVERY_SECONDS)) {
+            if (!meant.contains(key)) {
+                all.remove(key, key.defaultValue());
+            }
+        }
         return new Configuration(all);
     }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * masked reads {@code *********}, as in Spark's own pages.
  */
 public final class Secrets {
-    static final String MASK = "*********";
+    public static final String MASK = "*********";
 
     private static final String VALUE = "[^\\s\"',;&)]+";
     /** Whoever names a key so means a secret. */

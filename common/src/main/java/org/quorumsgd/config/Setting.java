@@ -94,11 +94,6 @@ public final class Setting {
         return text;
     }
 
-    /** Returns whether the configuration has this value, which must not refer to another key. */
-    public boolean holdsIn(Configuration configuration) {
-        return key.read(value).filter(configuration.value(key)::equals).isPresent();
-    }
-
     /** Returns the record of this choice for a manifest, with the value that it has led to. */
     public ChosenSetting chosenIn(Configuration configuration) {
         return ChosenSetting.of(key, configuration.text(key), reason);

@@ -18,13 +18,9 @@ public record TableSize(
         double minorityShare,
         double explainedShare,
         List<Integer> earlierLayers) {
-    public TableSize(
-            long trainingRows, long validationRows, int features, boolean hasTwoClasses, double minorityShare) {
-        this(trainingRows, validationRows, features, hasTwoClasses, minorityShare, 0, List.of());
-    }
 
     public TableSize(long trainingRows, long validationRows, int features) {
-        this(trainingRows, validationRows, features, false, 1);
+        this(trainingRows, validationRows, features, false, 1, 0, List.of());
     }
 
     /** Stands in for a table that has not been read yet, so that a configuration can be checked without its data. */

@@ -17,12 +17,7 @@ public record AgentLearningRates(
         List<Double> multipliers,
         @Nullable Plateau plateau,
         @Nullable ReduceOnPlateau scheduler) {
-    public static final AgentLearningRates SAME = new AgentLearningRates(List.of(), null);
-
-    /** Makes rates without a scheduler. */
-    public AgentLearningRates(List<Double> multipliers, @Nullable Plateau plateau) {
-        this(multipliers, plateau, null);
-    }
+    public static final AgentLearningRates SAME = new AgentLearningRates(List.of(), null, null);
 
     public AgentLearningRates {
         multipliers = List.copyOf(multipliers);

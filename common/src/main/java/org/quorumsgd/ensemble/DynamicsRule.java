@@ -8,7 +8,7 @@ import org.quorumsgd.rule.Update;
 import org.quorumsgd.vector.Vector;
 
 /** The rule that only follows given dynamics. */
-record DynamicsRule(QuorumDynamics dynamics) implements CouplingRule {
+public record DynamicsRule(QuorumDynamics dynamics) implements CouplingRule {
     @Override
     public Update update(Round round) {
         return round.follow(dynamics);

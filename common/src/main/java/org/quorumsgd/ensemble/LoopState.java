@@ -28,18 +28,6 @@ public record LoopState(
         @Nullable Pace pace,
         RuleState rule)
         implements TrainingState {
-
-    /** Makes the state of a rule that keeps no numbers. */
-    public LoopState(
-            int rounds,
-            QuorumState quorum,
-            Vector average,
-            long averaged,
-            List<Plateau.State> plateaus,
-            Judgement judgement,
-            @Nullable Pace pace) {
-        this(rounds, quorum, average, averaged, plateaus, judgement, pace, RuleState.NONE);
-    }
     /** Makes the state of a run with a fixed period. */
     public LoopState(
             int rounds,
@@ -48,7 +36,7 @@ public record LoopState(
             long averaged,
             List<Plateau.State> plateaus,
             Judgement judgement) {
-        this(rounds, quorum, average, averaged, plateaus, judgement, null);
+        this(rounds, quorum, average, averaged, plateaus, judgement, null, RuleState.NONE);
     }
 
     public LoopState {

@@ -10,7 +10,6 @@ import org.quorumsgd.rule.CouplingRule;
 import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.schedule.Pacing;
 import org.quorumsgd.schedule.RoundRule;
-import org.quorumsgd.schedule.Steering;
 
 /**
  * The driver's side of an algorithm: how strongly the agents are coupled, and to what.
@@ -38,60 +37,6 @@ public record QuorumRules(
         Merging merging,
         Delay delay,
         boolean isPiecewise) {
-    /** Makes rules whose exchanges work on whole slices. */
-    public QuorumRules(
-            Gains gains,
-            double velocityGain,
-            double betaLimit,
-            QuorumDynamics dynamics,
-            AgentLearningRates learningRates,
-            Judging judging,
-            Reporting reporting,
-            Groups groups,
-            @Nullable Pacing pacing,
-            @Nullable Steering steering,
-            Merging merging,
-            Delay delay) {
-        this(
-                gains,
-                velocityGain,
-                betaLimit,
-                new DynamicsRule(dynamics),
-                learningRates,
-                judging,
-                reporting,
-                groups,
-                steering == null ? pacing : steering,
-                merging,
-                delay,
-                false);
-    }
-
-    /** Makes the rules of a run that is not steered. */
-    public QuorumRules(
-            Gains gains,
-            double velocityGain,
-            double betaLimit,
-            QuorumDynamics dynamics,
-            AgentLearningRates learningRates,
-            Judging judging,
-            Reporting reporting,
-            Groups groups,
-            @Nullable Pacing pacing) {
-        this(
-                gains,
-                velocityGain,
-                betaLimit,
-                dynamics,
-                learningRates,
-                judging,
-                reporting,
-                groups,
-                pacing,
-                null,
-                Merging.MEAN,
-                Delay.NONE);
-    }
 
     /** Does the same for any rule of the rounds. */
     public QuorumRules decidedBy(RoundRule other, Merging how) {
@@ -124,15 +69,7 @@ public record QuorumRules(
                 inPieces);
     }
 
-    /** Returns the dynamics of rules that were made from them. */
-    public QuorumDynamics dynamics() {
-        if (rule instanceof DynamicsRule plain) {
-            return plain.dynamics();
-        }
-        throw new IllegalStateException("These rules were made from a CouplingRule");
-    }
-
-    /** Makes the rules for a fixed period. */
+    /** Makes rules that follow given dynamics with a fixed period. */
     public QuorumRules(
             Gains gains,
             double velocityGain,
@@ -142,25 +79,32 @@ public record QuorumRules(
             Judging judging,
             Reporting reporting,
             Groups groups) {
-        this(gains, velocityGain, betaLimit, dynamics, learningRates, judging, reporting, groups, null);
-    }
-
-    /** Makes the rules for a single group. */
-    public QuorumRules(
-            Gains gains,
-            double velocityGain,
-            double betaLimit,
-            QuorumDynamics dynamics,
-            AgentLearningRates learningRates,
-            Judging judging,
-            Reporting reporting) {
-        this(gains, velocityGain, betaLimit, dynamics, learningRates, judging, reporting, Groups.ONE);
+        this(
+                gains,
+                velocityGain,
+                betaLimit,
+                new DynamicsRule(dynamics),
+                learningRates,
+                judging,
+                reporting,
+                groups,
+                null,
+                Merging.MEAN,
+                Delay.NONE,
+                false);
     }
 
     /** Coupling through positions, one learning rate, the quorum variable reported. */
     public static QuorumRules of(Gains gains, QuorumDynamics dynamics) {
         return new QuorumRules(
-                gains, 0, Double.POSITIVE_INFINITY, dynamics, AgentLearningRates.SAME, Judging.NEVER, Reporting.QUORUM);
+                gains,
+                0,
+                Double.POSITIVE_INFINITY,
+                dynamics,
+                AgentLearningRates.SAME,
+                Judging.NEVER,
+                Reporting.QUORUM,
+                Groups.ONE);
     }
 
     /** Returns the rule of the rounds if it is of this kind, and otherwise null. */

@@ -48,12 +48,8 @@ public record FinalEvaluation(
      * Asks the agents and adds their sums in agent order.
      *
      * @param known the model's evaluation on the same split, with at least one example
+     * @param profiles takes the profile of a table's rows, if there are enough
      */
-    public EvaluationReport of(Agents holders, Model model, Split split, EvaluationSums known) {
-        return of(holders, model, split, known, profile -> {});
-    }
-
-    /** Does the same, and hands over the profile of a table's rows if there are enough. */
     public EvaluationReport of(
             Agents holders, Model model, Split split, EvaluationSums known, Consumer<HeldOutProfile> profiles) {
         ReportSums sums = task instanceof Regression regression

@@ -61,11 +61,6 @@ public final class LabelSums implements Serializable {
         return mean(TARGET);
     }
 
-    /** Returns sqrt(mean (t - mean t)^2). */
-    public double targetDeviation() {
-        return Math.sqrt(Math.max(0, mean(TARGET_SQUARED) - targetMean() * targetMean()));
-    }
-
     /** Returns sum w (o - t)^2 / sum w (t - mean t)^2, which is 1 - R². It is not finite if all targets are equal. */
     public double unexplained() {
         double variation = sums[TARGET_SQUARED] - sums[TARGET] * sums[TARGET] / sums[WEIGHT];

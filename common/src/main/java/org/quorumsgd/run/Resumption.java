@@ -24,9 +24,4 @@ public record Resumption(
     public Resumption {
         at = at.truncatedTo(ChronoUnit.MILLIS);
     }
-
-    /** Makes one for {@code --resume}. */
-    public Resumption(Instant at, int afterRound, @Nullable String commit) {
-        this(at, afterRound, commit, null);
-    }
 }

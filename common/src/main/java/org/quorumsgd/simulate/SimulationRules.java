@@ -53,31 +53,6 @@ public record SimulationRules(
         }
     }
 
-    /** Makes the rules of uniform noise and of an exchange at every step. */
-    public SimulationRules(
-            Loss loss,
-            int agents,
-            CommonVariable common,
-            Schedule learningRate,
-            double momentum,
-            double noiseHalfWidth,
-            double startHalfWidth,
-            int steps,
-            int measureEverySteps) {
-        this(
-                loss,
-                agents,
-                common,
-                learningRate,
-                momentum,
-                noiseHalfWidth,
-                startHalfWidth,
-                steps,
-                measureEverySteps,
-                false,
-                Exchanges.PLAIN);
-    }
-
     /** Returns the variance of zeta. */
     public double noiseVariance() {
         return noiseHalfWidth * noiseHalfWidth / (gaussian ? 1 : 3);

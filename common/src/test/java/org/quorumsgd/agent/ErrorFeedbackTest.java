@@ -31,7 +31,7 @@ final class ErrorFeedbackTest {
         List<Vector> told = new ArrayList<>();
 
         for (int round = 0; round < 4; round++) {
-            RoundPlan plan = new RoundPlan(round, 1, 0, 0, List.of(), fromQuorum);
+            RoundPlan plan = new RoundPlan(round, 1, 0, 0, List.of(), fromQuorum, null, 0);
             state = AgentRound.run(state, plan, CommonSignal.of(state.knownPosition()), rules, slope)
                     .state();
             told.add(state.knownPosition());
@@ -54,7 +54,7 @@ final class ErrorFeedbackTest {
         RoundResult first = AgentRound.run(start, delayed, CommonSignal.of(HeapVector.zeros(2)), rules, slope);
         RoundResult last = AgentRound.run(
                 first.state(),
-                new RoundPlan(1, 1, 0, 0, List.of(), true),
+                new RoundPlan(1, 1, 0, 0, List.of(), true, null, 0),
                 CommonSignal.of(HeapVector.of(100, 0)),
                 rules,
                 slope);

@@ -149,7 +149,7 @@ final class LongRoundsTest {
 
     @Test
     void aResumedRunKeepsItsPeriodWithMoreEpochs() {
-        Configuration resumed = load(RESNET + "epochs = 80").withChoicesOf(chosen(RESNET, 50_000));
+        Configuration resumed = load(RESNET + "epochs = 80").resuming(chosen(RESNET, 50_000), false);
 
         assertThat(resumed.with(new LongRounds(50_000, true), OptionalDouble.empty())
                         .value(Keys.COUPLING_PERIOD))

@@ -76,7 +76,7 @@ final class ModelSettingsTest {
     void aResumedRunKeepsWhatItBeganWith() {
         Configuration begun = chosen(given(), new ModelSettings(Map.of(), Map.of(), null));
 
-        assertThat(chosen(given().resuming(begun), TRAINER)).isEqualTo(begun);
+        assertThat(chosen(given().resuming(begun, false), TRAINER)).isEqualTo(begun);
     }
 
     @Test

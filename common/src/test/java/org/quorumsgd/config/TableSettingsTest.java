@@ -100,9 +100,9 @@ final class TableSettingsTest {
     @Test
     void aResumedRunKeepsTheChoicesThatItBeganWith() {
         Configuration begun = chosen("agents = 8", 700_000);
-        assertThat(given("agents = 8").withChoicesOf(begun).forTable(new TableSize(5, 5, 5)))
+        assertThat(given("agents = 8").resuming(begun, false).forTable(new TableSize(5, 5, 5)))
                 .isEqualTo(begun);
-        assertThat(given("agents = 8, seed = 2").withChoicesOf(begun).value(Keys.SEED))
+        assertThat(given("agents = 8, seed = 2").resuming(begun, false).value(Keys.SEED))
                 .isEqualTo(2);
     }
 

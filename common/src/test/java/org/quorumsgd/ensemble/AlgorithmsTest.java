@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.coupling.EqualGains;
 import org.quorumsgd.coupling.Gains;
 import org.quorumsgd.coupling.SpikingGains;
@@ -173,7 +174,7 @@ class AlgorithmsTest {
         double eta = 0.1;
         double delta = 0.6;
         QuorumRules rules = new QuorumRules(
-                HALF, 2, FREE, new InstantMean(), AgentLearningRates.SAME, Judging.NEVER, Reporting.QUORUM);
+                HALF, 2, FREE, new InstantMean(), AgentLearningRates.SAME, Judging.NEVER, Reporting.QUORUM, Groups.ONE);
         QuorumLoop loop = Runs.loop(
                 new FunctionProblem(1, agent -> new float[] {agent * agent}, AlgorithmsTest::well),
                 agents,
@@ -206,8 +207,9 @@ class AlgorithmsTest {
 
     @Test
     void agentsOfDifferentRatesArePulledWithOneStrengthSoTheCentreFeelsNoPull() {
-        AgentLearningRates rates = new AgentLearningRates(List.of(1.0, 0.5, 0.25), null);
-        QuorumRules rules = new QuorumRules(HALF, 0, FREE, new InstantMean(), rates, Judging.NEVER, Reporting.QUORUM);
+        AgentLearningRates rates = new AgentLearningRates(List.of(1.0, 0.5, 0.25), null, null);
+        QuorumRules rules =
+                new QuorumRules(HALF, 0, FREE, new InstantMean(), rates, Judging.NEVER, Reporting.QUORUM, Groups.ONE);
         AgentRules agents = new AgentRules(new Sgd(), new ConstantSchedule(0.4));
         QuorumLoop flat = Runs.loop(FLAT, 3, agents, rules, 1);
         RoundRecord first = flat.advance();
@@ -234,10 +236,17 @@ class AlgorithmsTest {
 
     @Test
     void plateausSlowOnlyTheAgentsThatStall() {
-        AgentLearningRates rates = new AgentLearningRates(List.of(), new Plateau(List.of(5.0, 2.0), 2, 0.01));
+        AgentLearningRates rates = new AgentLearningRates(List.of(), new Plateau(List.of(5.0, 2.0), 2, 0.01), null);
         Judging judging = new Judging(2, false, (report, validation) -> 0);
         QuorumRules rules = new QuorumRules(
-                new EqualGains(new ConstantSchedule(0)), 0, FREE, new InstantMean(), rates, judging, Reporting.QUORUM);
+                new EqualGains(new ConstantSchedule(0)),
+                0,
+                FREE,
+                new InstantMean(),
+                rates,
+                judging,
+                Reporting.QUORUM,
+                Groups.ONE);
         // Agent 0 stays at 0, agent 1 keeps moving, and with it its loss.
         FunctionProblem problem = new FunctionProblem(1, agent -> new float[1], (agent, step, x, gradient) -> {
             gradient[0] = agent == 1 ? 1 : 0;
@@ -256,7 +265,14 @@ class AlgorithmsTest {
     @Test
     void theBetaLimitWeakensTheCouplingOfManyAgents() {
         QuorumRules limited = new QuorumRules(
-                HALF, 0, 0.6, new LowPassFilter(), AgentLearningRates.SAME, Judging.NEVER, Reporting.QUORUM);
+                HALF,
+                0,
+                0.6,
+                new LowPassFilter(),
+                AgentLearningRates.SAME,
+                Judging.NEVER,
+                Reporting.QUORUM,
+                Groups.ONE);
         AgentRules agents = new AgentRules(new Sgd(), new ConstantSchedule(0.5));
         RoundRecord four = Runs.loop(FLAT, 4, agents, limited, 1).advance();
         assertThat(four.gain()).as("alpha = 0.6 / 4").isCloseTo(0.3, within(1e-15));
@@ -302,7 +318,8 @@ class AlgorithmsTest {
     }
 
     private static QuorumRules reporting(Reporting reporting) {
-        return new QuorumRules(HALF, 0, FREE, new LowPassFilter(), AgentLearningRates.SAME, Judging.NEVER, reporting);
+        return new QuorumRules(
+                HALF, 0, FREE, new LowPassFilter(), AgentLearningRates.SAME, Judging.NEVER, reporting, Groups.ONE);
     }
 
     private static float value(QuorumLoop loop) {
@@ -310,7 +327,8 @@ class AlgorithmsTest {
     }
 
     private static QuorumRules rules(Gains gains, QuorumDynamics dynamics, Judging judging) {
-        return new QuorumRules(gains, 0, FREE, dynamics, AgentLearningRates.SAME, judging, Reporting.QUORUM);
+        return new QuorumRules(
+                gains, 0, FREE, dynamics, AgentLearningRates.SAME, judging, Reporting.QUORUM, Groups.ONE);
     }
 
     private static double well(int agent, long step, float[] x, float[] gradient) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.coupling.EqualGains;
 import org.quorumsgd.optimise.Sgd;
@@ -54,7 +55,8 @@ class GradientMeasuresTest {
                 new InstantMean(),
                 AgentLearningRates.SAME,
                 new Judging(1, false, (report, validation) -> validation.meanLoss()),
-                Reporting.QUORUM);
+                Reporting.QUORUM,
+                Groups.ONE);
         try (LocalEnsemble ensemble = new LocalEnsemble(problem, agents, rules, Coupled.POSITION)) {
             QuorumLoop loop = new QuorumLoop(ensemble, rules, judged, 1);
             RoundRecord round = loop.advance();

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.agent.StartedProblem;
@@ -69,12 +70,12 @@ class LoopResumeTest {
             new Judging(EPOCH_STEPS, true, (report, validation) -> report.trainLoss());
 
     private static final AgentLearningRates PLATEAU =
-            new AgentLearningRates(List.of(), new Plateau(List.of(5.0, 2.0), 2, 0.9));
+            new AgentLearningRates(List.of(), new Plateau(List.of(5.0, 2.0), 2, 0.9), null);
 
     private record Run(AgentRules agentRules, QuorumRules rules) {
         /** Changes within the tests' rounds for one of the runs. */
         Period period() {
-            return rules.dynamics() instanceof OuterMomentum ? new Period(LOCAL_STEPS, 3, 2) : Period.of(LOCAL_STEPS);
+            return rules.rule().beginsAtQuorum() ? new Period(LOCAL_STEPS, 3, 2) : Period.of(LOCAL_STEPS);
         }
     }
 
@@ -111,12 +112,14 @@ class LoopResumeTest {
                 "velocities and a limit",
                 new Run(
                         new AgentRules(new HeavyBall(0.9), ETA),
-                        new QuorumRules(EQUAL, 2, 0.06, new LowPassFilter(), PLATEAU, BY_LOSS, Reporting.QUORUM)));
+                        new QuorumRules(
+                                EQUAL, 2, 0.06, new LowPassFilter(), PLATEAU, BY_LOSS, Reporting.QUORUM, Groups.ONE)));
         runs.put(
                 "plateau",
                 new Run(
                         new AgentRules(new Nesterov(0.9), ETA),
-                        new QuorumRules(EQUAL, 0, FREE, new InstantMean(), PLATEAU, BY_LOSS, Reporting.QUORUM)));
+                        new QuorumRules(
+                                EQUAL, 0, FREE, new InstantMean(), PLATEAU, BY_LOSS, Reporting.QUORUM, Groups.ONE)));
         runs.put("cosine", run(new CosineSchedule(0.05, 0.001, 25)));
         runs.put("step", run(new StepSchedule(0.05, 0.5, 3, 0)));
         runs.put("inverse time", run(new InverseTimeSchedule(0.05, 0.1, 0.75)));
@@ -183,7 +186,15 @@ class LoopResumeTest {
     private static Run judged(Gains gains, Judging judging) {
         return new Run(
                 new AgentRules(new Nesterov(0.9), ETA),
-                new QuorumRules(gains, 0, FREE, new InstantMean(), AgentLearningRates.SAME, judging, Reporting.QUORUM));
+                new QuorumRules(
+                        gains,
+                        0,
+                        FREE,
+                        new InstantMean(),
+                        AgentLearningRates.SAME,
+                        judging,
+                        Reporting.QUORUM,
+                        Groups.ONE));
     }
 
     private static Run reporting(Reporting.Source source, Averaging averaging, long fromStep) {
@@ -196,6 +207,7 @@ class LoopResumeTest {
                         new LowPassFilter(),
                         AgentLearningRates.SAME,
                         Judging.NEVER,
-                        new Reporting(source, averaging, fromStep, Reporting.Statistics.RECALIBRATED)));
+                        new Reporting(source, averaging, fromStep, Reporting.Statistics.RECALIBRATED),
+                        Groups.ONE));
     }
 }

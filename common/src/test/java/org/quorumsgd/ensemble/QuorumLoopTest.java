@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.coupling.EqualGains;
@@ -48,7 +49,8 @@ class QuorumLoopTest {
                 Runs.QSGD,
                 AgentLearningRates.SAME,
                 new Judging(2, false, (report, validation) -> 0),
-                Reporting.QUORUM);
+                Reporting.QUORUM,
+                Groups.ONE);
         QuorumLoop loop = Runs.loop(
                 new NoisyQuadratic(new RandomStreams(1), 1, 1, 1, 1, 1, 0),
                 2,
@@ -126,7 +128,8 @@ class QuorumLoopTest {
                 dynamics,
                 AgentLearningRates.SAME,
                 Judging.NEVER,
-                Reporting.QUORUM);
+                Reporting.QUORUM,
+                Groups.ONE);
         QuorumLoop whole =
                 new QuorumLoop(new LocalEnsemble(noisy, 3, agents, rules.coupled()), agents, rules, Period.of(6));
         QuorumLoop inParts = new QuorumLoop(

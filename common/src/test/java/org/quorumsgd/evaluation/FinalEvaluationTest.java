@@ -88,7 +88,7 @@ final class FinalEvaluationTest {
 
         EvaluationReport report = merged(
                 Regression.of(new Absolute(), List.of(new Label("y", 100, 10))),
-                new Predictor.Batch(predictions, targets));
+                new Predictor.Batch(predictions, targets, new float[0], new float[0], new float[0]));
 
         assertThat(report.metrics()).extracting(Metric::name).containsExactly("MAE", "RMSE", "R²");
         assertMetric(report, "RMSE", 10 * Math.sqrt(1.5), 10 * Math.sqrt(6));
@@ -159,7 +159,8 @@ final class FinalEvaluationTest {
 
     /** @param pairs the probability of the second class and the label, example after example */
     private static Predictor.Batch binary(float... pairs) {
-        Predictor.Batch batch = new Predictor.Batch(new float[pairs.length], new float[pairs.length / 2]);
+        Predictor.Batch batch = new Predictor.Batch(
+                new float[pairs.length], new float[pairs.length / 2], new float[0], new float[0], new float[0]);
         for (int i = 0; i < pairs.length; i += 2) {
             batch.values()[i] = 1 - pairs[i];
             batch.values()[i + 1] = pairs[i];
@@ -197,7 +198,12 @@ final class FinalEvaluationTest {
         @Override
         public void predictPermuted(int[] positions, int column, int[] donors, Consumer<Batch> consumer) {
             for (int i = 0; i < positions.length; i++) {
-                consumer.accept(new Batch(x(positions[column == 1 ? donors[i] : i]), x(positions[i])));
+                consumer.accept(new Batch(
+                        x(positions[column == 1 ? donors[i] : i]),
+                        x(positions[i]),
+                        new float[0],
+                        new float[0],
+                        new float[0]));
             }
         }
 

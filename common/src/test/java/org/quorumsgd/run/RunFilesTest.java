@@ -249,7 +249,7 @@ class RunFilesTest {
                 RunStatus.RUNNING,
                 null,
                 START,
-                List.of(new Resumption(START.plusSeconds(2), 20, "abc123")),
+                List.of(new Resumption(START.plusSeconds(2), 20, "abc123", null)),
                 null,
                 4,
                 2410,

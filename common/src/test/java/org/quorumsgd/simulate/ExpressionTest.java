@@ -98,8 +98,8 @@ final class ExpressionTest {
     }
 
     private static float[] finalPositions(Loss loss) {
-        SimulationRules rules =
-                new SimulationRules(loss, 50, CommonVariable.CENTRE, new ConstantSchedule(0.01), 0, 12, 3, 8, 8);
+        SimulationRules rules = new SimulationRules(
+                loss, 50, CommonVariable.CENTRE, new ConstantSchedule(0.01), 0, 12, 3, 8, 8, false, Exchanges.PLAIN);
         return SimulationBlock.run(rules, PaperModels.DRAWS, PaperModels.simulations(10, 1))
                 .get(0)
                 .positions();

@@ -31,7 +31,9 @@ final class HighDimensionalPhasesTest {
             6,
             3,
             4000,
-            4000);
+            4000,
+            false,
+            Exchanges.PLAIN);
     private static final DoublePredicate IN_THE_MIDDLE = x -> Math.abs(x) < 0.6;
     /** Of the wells without waves. */
     private static final DoublePredicate IN_A_WELL = x -> Math.min(Math.abs(x + 1.4266), Math.abs(x - 1.4015)) < 0.4;

@@ -54,7 +54,9 @@ final class NumpyPeerTest {
                 12,
                 3,
                 STEPS,
-                STEPS);
+                STEPS,
+                false,
+                Exchanges.PLAIN);
         List<Simulation> simulations = IntStream.range(0, SIMULATIONS)
                 .mapToObj(index -> new Simulation(gain, index))
                 .toList();

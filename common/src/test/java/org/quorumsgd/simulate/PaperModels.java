@@ -23,7 +23,17 @@ final class PaperModels {
 
     static SimulationRules rules(Schedule learningRate, double momentum) {
         return new SimulationRules(
-                WAVY, AGENTS, CommonVariable.CENTRE, learningRate, momentum, NOISE, START, STEPS, STEPS / 4);
+                WAVY,
+                AGENTS,
+                CommonVariable.CENTRE,
+                learningRate,
+                momentum,
+                NOISE,
+                START,
+                STEPS,
+                STEPS / 4,
+                false,
+                Exchanges.PLAIN);
     }
 
     static SimulationRules figure1() {

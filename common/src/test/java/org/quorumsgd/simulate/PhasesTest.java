@@ -96,7 +96,9 @@ final class PhasesTest {
                 PaperModels.NOISE,
                 PaperModels.START,
                 20_000,
-                20_000);
+                20_000,
+                false,
+                Exchanges.PLAIN);
         for (double gain : new double[] {3, 10}) {
             List<SimulationResult> results = run(schedule, gain);
             assertThat(inAWell(results)).isGreaterThan(0.95);

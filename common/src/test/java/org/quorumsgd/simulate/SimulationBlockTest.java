@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.coupling.EqualGains;
 import org.quorumsgd.ensemble.AgentLearningRates;
@@ -58,7 +59,8 @@ final class SimulationBlockTest {
     })
     void simulationsAreTheReferenceRuleUpToRounding(LossCase loss, CommonVariable common, double momentum, int steps) {
         Schedule rate = new StepSchedule(0.01, 0.5, 3, 0.002);
-        SimulationRules rules = new SimulationRules(loss.loss, 7, common, rate, momentum, 12, 3, steps, steps);
+        SimulationRules rules =
+                new SimulationRules(loss.loss, 7, common, rate, momentum, 12, 3, steps, steps, false, Exchanges.PLAIN);
         List<SimulationResult> results =
                 SimulationBlock.run(rules, PaperModels.DRAWS, PaperModels.simulations(GAIN, 3));
         for (SimulationResult result : results) {
@@ -176,7 +178,8 @@ final class SimulationBlockTest {
                         dynamics,
                         AgentLearningRates.SAME,
                         Judging.NEVER,
-                        Reporting.QUORUM),
+                        Reporting.QUORUM,
+                        Groups.ONE),
                 rules.exchanges().period());
     }
 
@@ -204,7 +207,17 @@ final class SimulationBlockTest {
     @Test
     void curvesBeginAtTheStartAndEndAtTheEnd() {
         SimulationRules rules = new SimulationRules(
-                PaperModels.WAVY, 50, CommonVariable.CENTRE, new ConstantSchedule(0.01), 0, 12, 3, 250, 100);
+                PaperModels.WAVY,
+                50,
+                CommonVariable.CENTRE,
+                new ConstantSchedule(0.01),
+                0,
+                12,
+                3,
+                250,
+                100,
+                false,
+                Exchanges.PLAIN);
         assertThat(rules.measurements()).isEqualTo(4);
         assertThat(List.of(rules.measuredStep(0), rules.measuredStep(1), rules.measuredStep(3)))
                 .containsExactly(0, 100, 250);
@@ -220,7 +233,17 @@ final class SimulationBlockTest {
     @Test
     void aDivergedSimulationSaysWhen() {
         SimulationRules rules = new SimulationRules(
-                new QuadraticLoss(1, 1), 3, CommonVariable.CENTRE, new ConstantSchedule(2.5), 0, 1, 1, 400, 10);
+                new QuadraticLoss(1, 1),
+                3,
+                CommonVariable.CENTRE,
+                new ConstantSchedule(2.5),
+                0,
+                1,
+                1,
+                400,
+                10,
+                false,
+                Exchanges.PLAIN);
         SimulationResult result = SimulationBlock.run(rules, PaperModels.DRAWS, List.of(new Simulation(0, 0)))
                 .get(0);
         assertThat(result.firstNonFinite()).isGreaterThan(0);

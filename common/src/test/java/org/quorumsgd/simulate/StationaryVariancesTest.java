@@ -143,7 +143,9 @@ final class StationaryVariancesTest {
                     Math.sqrt(3 * noiseVariance), // of variance w^2 / 3
                     0.1,
                     steps,
-                    EVERY);
+                    EVERY,
+                    false,
+                    Exchanges.PLAIN);
             return new Averages(rules, gain);
         }
     }

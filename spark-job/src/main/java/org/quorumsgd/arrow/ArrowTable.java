@@ -38,7 +38,6 @@ public final class ArrowTable {
     /**
      * Reads the table that a configuration names once.
      *
-     *
      * @throws InvalidInputException with every problem of the table
      */
     public ArrowTable(SparkSession session, Configuration configuration, Precedent precedent) {

@@ -41,10 +41,6 @@ public record Experiment(
         Configuration configuration,
         Workload workload,
         @Nullable Topology topology) implements Serializable {
-    /** Of agents that go round together or have a server. */
-    public Experiment(Configuration configuration, Workload workload) {
-        this(configuration, workload, null);
-    }
 
     /** @throws InvalidInputException with every problem of data, model and topology */
     public static Experiment prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {

@@ -79,16 +79,10 @@ public final class RecordedRun {
         return files.exist() ? Optional.of(files) : Optional.empty();
     }
 
-    /**
-     * Adds a problem for each stated key whose value would give another result than the run had. A finished run of this release must not pass
-     * for one without a setting that it had, so there the defaults are compared too.
-     */
+    /** Adds a problem for each key whose value would give another result than the run had. */
     public static void check(Manifest manifest, Configuration given, String same, Problems problems) {
         Configuration before = configuration(manifest);
-        Configuration configuration =
-                manifest.status() == RunStatus.DONE && otherRelease(manifest).isEmpty()
-                        ? given.withChoicesOf(before)
-                        : given.resuming(before);
+        Configuration configuration = asBegun(manifest, given);
         Set<Key<?>> keys = new LinkedHashSet<>(before.keys());
         keys.addAll(configuration.keys());
         for (Key<?> key : keys) {
@@ -112,9 +106,14 @@ public final class RecordedRun {
                 .toString();
     }
 
-    /** Returns the configuration with which a run goes on. Nothing in it is chosen anew. */
+    /**
+     * Returns the configuration with which a run goes on, in which nothing is chosen anew. A finished run must not pass for one without a setting
+     * that it had, so it gets the defaults too, unless they may have changed since.
+     */
     public static Configuration asBegun(Manifest manifest, Configuration given) {
-        return given.resuming(configuration(manifest));
+        return given.resuming(
+                configuration(manifest),
+                manifest.status() == RunStatus.DONE && otherRelease(manifest).isEmpty());
     }
 
     /** What the run of the manifest was begun with. */

@@ -67,17 +67,6 @@ public record MemoryPreflight(
     /** Spark reserves 1.5 times an agent's new state while it holds the old one. */
     private static final double CACHED_STATES = 2.5;
 
-    /** Makes the check of a run whose agents are not cached. */
-    public MemoryPreflight(
-            int agents,
-            double vectorBytes,
-            long driverVectors,
-            double vocabularyBytes,
-            MemoryEstimate agent,
-            GrantedMemory granted) {
-        this(agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, 0, null, false);
-    }
-
     public static MemoryPreflight of(Experiment experiment, ChosenPlacement placement) {
         return of(
                 experiment,

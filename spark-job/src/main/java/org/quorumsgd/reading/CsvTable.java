@@ -87,6 +87,7 @@ final class CsvTable {
                 request.header().orElse(null),
                 request.knownNames(),
                 request.trained().map(TableReading::separator).orElse(""),
+                request.followsTraining(),
                 request.basic());
         List<CsvFile> found = files.inspect(request.session(), inspector).stream()
                 .flatMap(Arrays::stream)
@@ -124,13 +125,14 @@ final class CsvTable {
             @Nullable Boolean header,
             Set<String> known,
             String trainedSeparator,
+            boolean followsTraining,
             boolean basic)
             implements SourceFiles.Inspection<CsvFile[]> {
         @Override
         public CsvFile[] of(HadoopFiles hadoop, Path file) throws IOException {
             Optional<Charset> named = options.get(ReaderOptions.ENCODING).map(Charset::forName);
             // New data may be in UTF-8 although the training data needed the option.
-            boolean isHint = !known.isEmpty()
+            boolean isHint = followsTraining
                     && named.filter(encoding -> encoding.name().matches("windows-1252|ISO-8859-1"))
                             .isPresent();
             TextSample sample = TextSample.of(

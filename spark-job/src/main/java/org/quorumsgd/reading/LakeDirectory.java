@@ -56,7 +56,8 @@ final class LakeDirectory {
                 request.trained(),
                 false,
                 request.quirks(),
-                request.isScored());
+                request.isScored(),
+                request.followsTraining());
         return Optional.of(ParquetTable.open(merged, all.only(current)));
     }
 

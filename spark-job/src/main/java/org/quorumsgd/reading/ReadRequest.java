@@ -15,6 +15,7 @@ import org.quorumsgd.data.text.ReaderOptions;
  * @param basic whether {@code data.detection} is {@code basic}
  * @param quirks those of the model that these rows are for
  * @param isScored whether a model with a recorded reading will predict these rows
+ * @param followsTraining whether the options may be meant for other files, on which a model was trained
  */
 record ReadRequest(
         SparkSession session,
@@ -23,7 +24,8 @@ record ReadRequest(
         Optional<TableReading> trained,
         boolean basic,
         Set<Quirk> quirks,
-        boolean isScored) {
+        boolean isScored,
+        boolean followsTraining) {
     /** Whether the files have a header, if the user or the training data say so. */
     Optional<Boolean> header() {
         return options.flag("header")

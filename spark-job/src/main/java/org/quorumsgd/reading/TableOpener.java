@@ -145,6 +145,10 @@ public final class TableOpener {
     private SurveyedTable survey(SparkSession session, String key, String place, Optional<TableReading> trained) {
         boolean isPath = configuration.value(Keys.DATA_TABLE).isEmpty();
         String format = format(configuration, place);
+        boolean followsTraining = trained.isPresent()
+                && (!precedent.isBinding()
+                        || key.equals(Keys.DATA_TEST_PATH.name())
+                        || configuration.value(Keys.START_FROM).isPresent());
         ReadRequest request = new ReadRequest(
                 session,
                 place,
@@ -152,7 +156,8 @@ public final class TableOpener {
                 trained,
                 isBasic(),
                 precedent.quirks(),
-                false);
+                false,
+                followsTraining);
         return SharedSurveys.of(
                 List.of(
                         key,
@@ -162,6 +167,7 @@ public final class TableOpener {
                         trained,
                         isBasic(),
                         precedent.quirks(),
+                        followsTraining,
                         expandsStructs()),
                 () -> survey(
                         key,
@@ -213,8 +219,15 @@ public final class TableOpener {
         if (trained.isEmpty()) {
             given.putIfAbsent("escape", CsvDialect.BACKSLASH); // as the categories of such a run were read
         }
-        ReadRequest request =
-                new ReadRequest(session, place, new ReaderOptions(given), trained, false, quirks, trained.isPresent());
+        ReadRequest request = new ReadRequest(
+                session,
+                place,
+                new ReaderOptions(given),
+                trained,
+                false,
+                quirks,
+                trained.isPresent(),
+                trained.isPresent());
         SurveyedTable table = survey(
                 key,
                 request,

@@ -35,6 +35,7 @@ record Continuation(Manifest before, Optional<String> begunWith, Set<Quirk> quir
         RecordedData data = new RecordedData(before, RecordedRun.SAME);
         Optional<String> release = RecordedRun.otherRelease(before);
         List<String> warnings = new ArrayList<>();
+        boolean isSame = data.confirm(run.experiment().workload(), loaded);
         Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
         if (before.quirks().contains(Quirk.HASHED_RECORDS)
                 && RecordedRun.table(directory).isEmpty()) {
@@ -45,9 +46,8 @@ record Continuation(Manifest before, Optional<String> begunWith, Set<Quirk> quir
                     && before.parameters() == loaded.problem().dimension())) {
                 if (directory.hasCompleteCheckpoint()) {
                     directory.setCheckpointsAside();
-                    warnings.add("Quorum " + before.release()
-                            + " began this run and did not store how it prepared the table, which may"
-                            + " differ today. The run trains again with its settings; its earlier files are in "
+                    warnings.add("The run trains again with its settings, because Quorum " + before.release()
+                            + " did not store how it prepared the table, and it cannot be confirmed that it is prepared alike today. Its earlier files are in "
                             + RunDirectory.SET_ASIDE + "/");
                 }
                 return new Continuation(before, release, quirks, warnings);
@@ -56,10 +56,10 @@ record Continuation(Manifest before, Optional<String> begunWith, Set<Quirk> quir
             quirks.addAll(before.quirks());
             quirks.removeAll(List.of(Quirk.HASHED_RECORDS, Quirk.OTHER_BINS_AND_SCALES, Quirk.FINAL_MODEL_APART));
         }
-        if (!data.confirm(run.experiment().workload(), loaded)) {
+        if (!isSame) {
             warnings.add("It cannot be confirmed that the table is the one with which this run began");
         }
-        if (release.isPresent() && before.begunWith() == null) {
+        if (release.isPresent() && before.begunWith() == null && !FinalTraining.isInner(directory)) {
             warnings.add("This run was begun with Quorum " + release.get()
                     + ", and its result may differ from that release's");
         }

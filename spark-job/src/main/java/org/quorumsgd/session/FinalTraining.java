@@ -11,6 +11,7 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PeriodRule;
+import org.quorumsgd.config.Secrets;
 import org.quorumsgd.config.SelectionMetric;
 import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.SplitBy;
@@ -110,7 +111,10 @@ final class FinalTraining {
         return ExitCode.DONE;
     }
 
-    private boolean needsTuning() {
+    private boolean needsTuning() throws IOException {
+        if (hasBegun(DeliveredModel.TUNING) || hasBegun(DeliveredModel.FINAL)) {
+            return hasBegun(DeliveredModel.TUNING);
+        }
         Workload workload = first.experiment().workload();
         boolean calibrates = configuration.value(Keys.MODEL_LOSS) == TrainingLoss.QUANTILE
                 || configuration.value(Keys.SELECTION_THRESHOLD_METRIC).isPresent();
@@ -194,9 +198,20 @@ final class FinalTraining {
         // The first run's last round decides, so that all can be repeated.
         keys.add(Setting.of(Keys.TIME_LIMIT_SECONDS, Optional.empty()));
         keys.add(Setting.of(Keys.SELECTION_REFIT, false));
+        if (hasBegun(name)) { // It keeps what it has recorded, apart from the secrets, which a manifest lacks.
+            Configuration begun = RecordedRun.configuration(inner(name).manifest());
+            Setting.allOf(begun).stream()
+                    .filter(setting -> begun.decidesResult(setting.key())
+                            && !setting.text().contains(Secrets.MASK))
+                    .forEach(keys::add);
+        }
         Configuration inner = ConfigurationLoader.from(Setting.allOf(configuration), keys);
         return Planner.withoutGpuCheck(first.hadoop())
                 .plan(Request.of(inner, directory.path().toString(), name).resuming());
+    }
+
+    private boolean hasBegun(String name) throws IOException {
+        return RunDirectory.exists(first.hadoop(), directory.path().toString(), name);
     }
 
     private boolean isDone(String name) throws IOException {

@@ -115,7 +115,7 @@ final class TrainingSession {
                 loaded.task().ifPresent(this::tellPositiveClass);
             }
             warnings.addOfData(experiment.workload().warnings(), loaded.warnings());
-            from.continuation().ifPresent(terms -> terms.warnings().forEach(warnings::addUnlessNested));
+            from.continuation().ifPresent(terms -> terms.warnings().forEach(warnings::add));
             from.restartWarning().ifPresent(warnings::add);
             warnings.write();
             return train(interruption);

@@ -29,10 +29,6 @@ record SliceRoom(double agentsBytes, boolean usesFiles) implements Serializable 
     /** Of the work on this thread; none outside tasks: what the driver leaves goes to its disk. */
     private static final ThreadLocal<SliceRoom> CURRENT = new ThreadLocal<>();
 
-    SliceRoom(double agentsBytes) {
-        this(agentsBytes, false);
-    }
-
     /** By the executor that needs most, with an agent at work in each slot: one of another run may be. */
     static SliceRoom of(List<Placement.Team> teams, AgentHeap agent) {
         if (agent.usesFiles()) {
@@ -44,10 +40,13 @@ record SliceRoom(double agentsBytes, boolean usesFiles) implements Serializable 
                         Collectors.summingInt(team -> team.agents().size())));
         int agents = residents.values().stream().mapToInt(Integer::intValue).sum();
         double atWork = agent.atWorkBytes() + (double) Slices.LENGTH * Float.BYTES * agents;
-        return new SliceRoom(teams.stream()
-                .mapToDouble(team -> team.slots() * atWork
-                        + Math.max(0, residents.getOrDefault(team.executor(), 0) - team.slots()) * agent.restingBytes())
-                .reduce(0, Math::max));
+        return new SliceRoom(
+                teams.stream()
+                        .mapToDouble(team -> team.slots() * atWork
+                                + Math.max(0, residents.getOrDefault(team.executor(), 0) - team.slots())
+                                        * agent.restingBytes())
+                        .reduce(0, Math::max),
+                false);
     }
 
     /** Slices that the work leaves have this room. */

@@ -41,7 +41,6 @@ public final class SplitFitter {
 
     /**
      * @param indices the columns that are only the index of a data frame
-     *
      * @throws InvalidInputException if a column with a role is missing or has the wrong type
      */
     public SplitFitter(Dataset<Row> table, List<String> indices, Configuration configuration, Precedent precedent) {

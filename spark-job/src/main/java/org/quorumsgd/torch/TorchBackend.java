@@ -16,7 +16,6 @@ import org.quorumsgd.task.NetworkLoss;
  * @param l2 the coefficient c of the penalty c/2 |w|^2 on weights
  * @param algorithms the convolutions of a GPU
  * @param processor how agents use the processor if there is no GPU
- *
  */
 public record TorchBackend(
         double l2,

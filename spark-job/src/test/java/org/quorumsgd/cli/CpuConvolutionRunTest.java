@@ -36,6 +36,7 @@ final class CpuConvolutionRunTest {
         Path file = directory.resolve("earlier/manifest.json");
         ObjectNode manifest = (ObjectNode) json.readTree(file.toFile());
         ((ObjectNode) manifest.at("/configuration/model")).remove("cpu-convolution");
+        manifest.remove("format");
         json.writeValue(file.toFile(), manifest);
         Files.deleteIfExists(directory.resolve("earlier/.manifest.json.crc"));
         long rounds = 3

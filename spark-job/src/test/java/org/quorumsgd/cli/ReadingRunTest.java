@@ -65,6 +65,8 @@ final class ReadingRunTest {
         ObjectNode manifest =
                 (ObjectNode) json.readTree(run.resolve("manifest.json").toFile());
         ((ObjectNode) manifest.at("/configuration/data")).remove("detection");
+        manifest.remove("format");
+        manifest.remove("data_checksums");
         manifest.put("status", "interrupted");
         json.writeValue(run.resolve("manifest.json").toFile(), manifest);
         Files.deleteIfExists(run.resolve(".manifest.json.crc"));

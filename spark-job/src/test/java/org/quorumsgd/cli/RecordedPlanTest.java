@@ -236,11 +236,46 @@ final class RecordedPlanTest {
     }
 
     @Test
+    void aStatedEncodingStaysBinding() throws IOException {
+        Training training = training("data.label-column = click, data.options = [\"encoding=windows-1252\"]");
+        Path rows = directory.resolve("rows.csv");
+        Files.writeString(rows, Files.readString(rows).replaceAll(",u(?=\\d)", ",ü"));
+        kill(training, "run");
+
+        succeeded(training.run("run", "--resume"));
+    }
+
+    @Test
+    void aFinalTrainingKeepsTheSettingsThatItBeganWith() throws IOException {
+        Training training = training(QUANTILES + ", data.time-column = day, selection.refit = true");
+        succeeded(training.run("run"));
+        FileUtils.copyDirectory(
+                directory.resolve("run/first").toFile(),
+                directory.resolve("run").toFile());
+        for (String made : List.of("first", "final")) {
+            FileUtils.deleteDirectory(directory.resolve("run/" + made).toFile());
+        }
+        edit("run/tuning/manifest.json", manifest -> {
+            manifest.put("status", "running");
+            ((ObjectNode) manifest.at("/configuration/data")).put("validation-fraction", 0.3);
+        });
+
+        succeeded(training.run("run", "--resume"));
+
+        assertThat(read("run/tuning/manifest.json")
+                        .at("/configuration/data/validation-fraction")
+                        .asDouble())
+                .isEqualTo(0.3);
+    }
+
+    @Test
     void aFinishedRunDoesNotPassForOneWithoutASetting() throws IOException {
         Training training = Training.of(directory, "problem = quadratic, rounds = 3");
         succeeded(training.run("run", "--set=seed=7"));
 
         assertThat(training.run("run", "--resume").toString()).contains("Invalid seed");
+        succeeded(training.run("short", "--set=stop-after-round=2"));
+        assertThat(training.run("short", "--resume").toString()).contains("Invalid stop-after-round");
         edit("run/manifest.json", manifest -> manifest.put("commit", "0123456789"));
         assertThat(succeeded(training.run("run", "--resume")).toString()).contains("nothing to resume");
     }

@@ -40,6 +40,7 @@ import org.quorumsgd.coupling.SpikingGains;
 import org.quorumsgd.coupling.SuccessGains;
 import org.quorumsgd.ensemble.AgentLearningRates;
 import org.quorumsgd.ensemble.DivergedException;
+import org.quorumsgd.ensemble.DynamicsRule;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.ensemble.GradientMeasures;
 import org.quorumsgd.ensemble.Judging;
@@ -87,7 +88,7 @@ public final class SparkEnsembleTest {
         Reporting exponential = new Reporting(
                 Reporting.Source.CENTRE, new ExponentialAveraging(0.9), 4, Reporting.Statistics.RECALIBRATED);
         AgentLearningRates plateau =
-                new AgentLearningRates(List.of(1.0, 0.5, 0.8, 1.0, 0.3), new Plateau(List.of(5.0, 2.0), 1, 1e6));
+                new AgentLearningRates(List.of(1.0, 0.5, 0.8, 1.0, 0.3), new Plateau(List.of(5.0, 2.0), 1, 1e6), null);
         Gains spiking = new SpikingGains(new ConstantSchedule(0.5), 2, 4, 10, SpikingGains.Others.RELAXING);
         return Stream.of(
                 QSGD,
@@ -97,9 +98,17 @@ public final class SparkEnsembleTest {
                 QuorumRules.of(
                         new EqualGains(new ConstantSchedule(0)),
                         new OuterMomentum(0.7, 0.9, OuterMomentum.Form.NESTEROV)),
-                new QuorumRules(GAINS, 0.3, 0.1, new LowPassFilter(), plateau, everyFiveSteps, Reporting.QUORUM),
                 new QuorumRules(
-                        spiking, 0, none, new InstantMean(), AgentLearningRates.SAME, everyFiveSteps, exponential),
+                        GAINS, 0.3, 0.1, new LowPassFilter(), plateau, everyFiveSteps, Reporting.QUORUM, Groups.ONE),
+                new QuorumRules(
+                        spiking,
+                        0,
+                        none,
+                        new InstantMean(),
+                        AgentLearningRates.SAME,
+                        everyFiveSteps,
+                        exponential,
+                        Groups.ONE),
                 new QuorumRules(
                         new SuccessGains(new ConstantSchedule(0.5), 1),
                         0,
@@ -107,7 +116,8 @@ public final class SparkEnsembleTest {
                         new InstantMean(),
                         AgentLearningRates.SAME,
                         everyFiveSteps,
-                        exponential));
+                        exponential,
+                        Groups.ONE));
     }
 
     @ParameterizedTest
@@ -191,7 +201,7 @@ public final class SparkEnsembleTest {
                 UsedRows.DILOCO.gains(),
                 0,
                 Double.POSITIVE_INFINITY,
-                UsedRows.DILOCO.dynamics(),
+                ((DynamicsRule) UsedRows.DILOCO.rule()).dynamics(),
                 AgentLearningRates.SAME,
                 Judging.NEVER,
                 Reporting.QUORUM,

@@ -11,6 +11,7 @@ import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.simulate.CommonVariable;
 import org.quorumsgd.simulate.DoubleWell;
+import org.quorumsgd.simulate.Exchanges;
 import org.quorumsgd.simulate.Simulation;
 import org.quorumsgd.simulate.SimulationBlock;
 import org.quorumsgd.simulate.SimulationResult;
@@ -29,7 +30,9 @@ final class SparkSimulationsTest {
             12,
             3,
             100,
-            20);
+            20,
+            false,
+            Exchanges.PLAIN);
     private static final UniformNoise NOISE = new UniformNoise(new RandomStreams(1));
 
     @Test

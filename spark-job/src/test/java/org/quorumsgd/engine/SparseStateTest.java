@@ -21,7 +21,7 @@ import org.quorumsgd.vector.VersionedVector;
 /** Velocity and squares are updated in place only where nobody can notice. */
 final class SparseStateTest {
     private static final Problem PROBLEM = UsedRows.problem(2000);
-    private static final RoundPlan PLAN = new RoundPlan(0, 5, 0, 0, List.of(), true);
+    private static final RoundPlan PLAN = new RoundPlan(0, 5, 0, 0, List.of(), true, null, 0);
     private static final CommonSignal SIGNAL = CommonSignal.of(PROBLEM.start(1).position());
 
     @Test

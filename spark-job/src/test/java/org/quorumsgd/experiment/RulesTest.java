@@ -13,6 +13,7 @@ import org.quorumsgd.coupling.Gains;
 import org.quorumsgd.coupling.SpikingGains;
 import org.quorumsgd.coupling.SuccessGains;
 import org.quorumsgd.ensemble.AgentLearningRates;
+import org.quorumsgd.ensemble.DynamicsRule;
 import org.quorumsgd.ensemble.QuorumRules;
 import org.quorumsgd.ensemble.Reporting;
 import org.quorumsgd.optimise.HeavyBall;
@@ -21,6 +22,7 @@ import org.quorumsgd.optimise.Sgd;
 import org.quorumsgd.quorum.ExponentialAveraging;
 import org.quorumsgd.quorum.InstantMean;
 import org.quorumsgd.quorum.LowPassFilter;
+import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.OuterAdam;
 import org.quorumsgd.quorum.OuterMomentum;
 import org.quorumsgd.quorum.PolyakAveraging;
@@ -28,6 +30,7 @@ import org.quorumsgd.quorum.SaturatingFilter;
 import org.quorumsgd.quorum.SecondOrderFilter;
 import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.schedule.CosineSchedule;
+import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.schedule.ExponentialSchedule;
 import org.quorumsgd.schedule.InverseTimeSchedule;
 import org.quorumsgd.schedule.LinearSchedule;
@@ -58,8 +61,8 @@ final class RulesTest {
                 .isEqualTo(QuorumRules.of(uncoupled, new OuterMomentum(1, 0, OuterMomentum.Form.HEAVY_BALL)));
 
         assertThat(quorumRules("algorithm = diloco, outer { form = adam, learning-rate = 0.01 }")
-                        .dynamics())
-                .isEqualTo(new OuterAdam(0.01, 0.9, 0.99, 1e-9));
+                        .rule())
+                .isEqualTo(new DynamicsRule(new OuterAdam(0.01, 0.9, 0.99, 1e-9)));
 
         QuorumRules spiking = quorumRules(
                 "algorithm = sd-qsgd, coupling.gain = 0.3,"
@@ -77,11 +80,11 @@ final class RulesTest {
     @Test
     void filtersSchedulesAndAveragesAreWhatTheirKeysSay() {
         assertThat(quorumRules("algorithm = easgd, quorum { filter = second-order, damping = 0.7 }")
-                        .dynamics())
-                .isEqualTo(new SecondOrderFilter(0.7));
+                        .rule())
+                .isEqualTo(new DynamicsRule(new SecondOrderFilter(0.7)));
         assertThat(quorumRules("algorithm = easgd, quorum { filter = saturating, saturation = 0.2 }")
-                        .dynamics())
-                .isEqualTo(new SaturatingFilter(0.2));
+                        .rule())
+                .isEqualTo(new DynamicsRule(new SaturatingFilter(0.2)));
         assertThat(quorumRules("coupling { schedule = linear, gain = 1, final-gain = 5, over-epochs = 2 }")
                         .gains())
                 .isEqualTo(new EqualGains(new LinearSchedule(1, 5, 200)));
@@ -109,11 +112,11 @@ final class RulesTest {
     void agentsLearnAtRatesOfTheirOwn() {
         assertThat(quorumRules("agents = 2, learning-rate.multipliers = [1, 0.5]")
                         .learningRates())
-                .isEqualTo(new AgentLearningRates(List.of(1.0, 0.5), null));
+                .isEqualTo(new AgentLearningRates(List.of(1.0, 0.5), null, null));
         QuorumRules plateau = quorumRules("learning-rate { schedule = plateau, plateau-divisors = [4, 2],"
                 + " plateau-epochs = 3, plateau-tolerance = 0.02 }");
         assertThat(plateau.learningRates())
-                .isEqualTo(new AgentLearningRates(List.of(), new Plateau(List.of(4.0, 2.0), 3, 0.02)));
+                .isEqualTo(new AgentLearningRates(List.of(), new Plateau(List.of(4.0, 2.0), 3, 0.02), null));
         assertThat(plateau.judging().fromStart()).isFalse();
         assertThat(plateau.judging().everySteps()).isEqualTo(100);
     }
@@ -167,12 +170,15 @@ final class RulesTest {
                 rules.gains(),
                 rules.velocityGain(),
                 rules.betaLimit(),
-                ((PublishedRule) rules.rule()).dynamics(),
+                new DynamicsRule(((PublishedRule) rules.rule()).dynamics()),
                 rules.learningRates(),
                 rules.judging(),
                 rules.reporting(),
                 rules.groups(),
-                rules.pacing());
+                rules.pacing(),
+                Merging.MEAN,
+                Delay.NONE,
+                false);
     }
 
     private static AgentRules rules(Configuration configuration) {

@@ -57,7 +57,7 @@ public final class SavedEnsembleTest {
             int amount = i * 37 % 101 + shift;
             lines.add("%s,s%d,%s,%s,%d"
                     .formatted(
-                            cities.get(i % 3),
+                            cities.get(i % cities.size()),
                             i / 10 / shopStep * shopStep + shift,
                             i % 13 == 0 ? "" : amount,
                             LocalDate.ofEpochDay(19_358 + i % 365),
@@ -130,8 +130,8 @@ public final class SavedEnsembleTest {
         train("earlier", List.of("Graz", "Oslo", "Riga"), 0, 7, "");
         train(
                 "second",
-                List.of("Bern", "Graz", "Oslo"),
-                40,
+                List.of("Graz", "Oslo", "Riga", "Graz", "Oslo", "Bern"),
+                0,
                 7,
                 "learning-rate.initial = 1e-30, start.from = \"" + directory.resolve("earlier") + "\"");
 

@@ -46,7 +46,8 @@ class MemoryPreflightTest {
     @CsvSource({"yarn", "local[4]"})
     void vocabulariesCountInTheDriver(String master) {
         GrantedMemory granted = GrantedMemory.of(new SparkConf(false).setMaster(master), GIB, 4);
-        MemoryPreflight preflight = new MemoryPreflight(4, MIB, 8, 900 * MIB, new MemoryEstimate(MIB, 0, 0), granted);
+        MemoryPreflight preflight =
+                new MemoryPreflight(4, MIB, 8, 900 * MIB, new MemoryEstimate(MIB, 0, 0), granted, 0, null, false);
 
         assertThat(problems(preflight)).isEmpty();
         assertThat(preflight.warnings()).singleElement().asString().contains("spark.driver.memory", "categories");
@@ -182,7 +183,7 @@ class MemoryPreflightTest {
         Configuration configuration = ConfigurationLoader.fromText(
                 "problem = quadratic, quadratic.dimension = 1000, optimiser.name = " + optimiser, "test", List.of());
         return MemoryPreflight.of(
-                        new Experiment(configuration, NoiseWorkload.of(configuration)),
+                        new Experiment(configuration, NoiseWorkload.of(configuration), null),
                         new ChosenPlacement(ChosenPlacement.Place.DRIVER, "one JVM", true),
                         new SparkConf(false).setMaster("local[2]"),
                         GIB)
@@ -243,7 +244,7 @@ class MemoryPreflightTest {
                 "problem = quadratic, agents = 4, clock = virtual",
                 "text",
                 List.of("algorithm=" + algorithm, "optimiser.name=" + optimiser));
-        Experiment experiment = new Experiment(configuration, NoiseWorkload.of(configuration));
+        Experiment experiment = new Experiment(configuration, NoiseWorkload.of(configuration), null);
         SparkConf yarn = new SparkConf(false).set("spark.master", "yarn");
         assertThat(MemoryPreflight.of(experiment, ChosenPlacement.of(experiment, yarn), yarn, GIB)
                         .driverVectors())
@@ -252,7 +253,7 @@ class MemoryPreflightTest {
 
     /** 4 agents, 8 vectors of 500 MiB on the driver. */
     private static MemoryPreflight preflight(SparkConf conf, double driverHeap, MemoryEstimate agent) {
-        return new MemoryPreflight(4, 500 * MIB, 8, 0, agent, GrantedMemory.of(conf, driverHeap, 4));
+        return new MemoryPreflight(4, 500 * MIB, 8, 0, agent, GrantedMemory.of(conf, driverHeap, 4), 0, null, false);
     }
 
     private static List<String> problems(MemoryPreflight preflight) {

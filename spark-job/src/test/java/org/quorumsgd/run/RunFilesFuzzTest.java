@@ -28,7 +28,7 @@ class RunFilesFuzzTest {
             RunStatus.DONE,
             null,
             START,
-            List.of(new Resumption(START.plusSeconds(2), 20, "abc123")),
+            List.of(new Resumption(START.plusSeconds(2), 20, "abc123", null)),
             START.plusSeconds(4),
             4,
             44_426,

@@ -270,7 +270,7 @@ final class ShardedEnsembleTest {
             ShardedStore store = (ShardedStore) sharded.store();
             assertThat(patchesAndBase).hasSize(2).isSubsetOf(store.groups());
 
-            sharded.round(new RoundPlan(2, 2, 0, 0, List.of(), true), CommonSignal.of(loop.quorum()));
+            sharded.round(new RoundPlan(2, 2, 0, 0, List.of(), true, null, 0), CommonSignal.of(loop.quorum()));
 
             assertThat(patchesAndBase).map(store.groups()::contains).containsExactly(false, retained);
         }
@@ -341,7 +341,7 @@ final class ShardedEnsembleTest {
         after.scale(2, Slices.LENGTH + 5, Slices.LENGTH + 9);
         after.scale(3, 2 * Slices.LENGTH, after.length());
         try {
-            assertThat(new SliceRoom(0)
+            assertThat(new SliceRoom(0, false)
                             .during(() -> ResidentVector.leave(
                                     groups.get(0),
                                     0,
@@ -420,7 +420,7 @@ final class ShardedEnsembleTest {
         try (Ensemble sharded = sharded(2, NESTEROV, EASGD)) {
             sharded.start();
             sharded.round(
-                    new RoundPlan(0, 1, 0, 0, List.of(), false),
+                    new RoundPlan(0, 1, 0, 0, List.of(), false, null, 0),
                     new CommonSignal(HeapVector.zeros(0), HeapVector.zeros(0)));
 
             assertThat(slices()).hasSize(3 * (2 + 2));

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.compress.Compression;
 import org.quorumsgd.compress.Quantizer;
@@ -67,7 +68,8 @@ final class DeviceRoundTest {
             new LowPassFilter(),
             AgentLearningRates.SAME,
             new Judging(3, true, (report, validation) -> validation.meanLoss()),
-            Reporting.QUORUM);
+            Reporting.QUORUM,
+            Groups.ONE);
 
     private static final BothBackends NETWORK =
             BothBackends.of("boffi-cnn", BothBackends.DIGIT, "model { dropout = 0.5, l2 = 0.01, batch-norm = true }");

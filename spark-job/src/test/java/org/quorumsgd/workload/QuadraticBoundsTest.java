@@ -82,7 +82,7 @@ final class QuadraticBoundsTest {
     private static double ratio(String settings, String formula) {
         Configuration configuration = configuration(settings);
         QuadraticWorkload workload = new QuadraticWorkload(configuration);
-        Experiment experiment = new Experiment(configuration, workload);
+        Experiment experiment = new Experiment(configuration, workload, null);
         QuadraticBounds bounds = new QuadraticBounds(configuration);
         try (LocalEnsemble ensemble = new LocalEnsemble(
                 workload.problem(),

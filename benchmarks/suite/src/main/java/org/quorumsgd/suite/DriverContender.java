@@ -37,7 +37,7 @@ public final class DriverContender implements Contender {
 
     public DriverContender(Configuration configuration, Round kind) {
         this.kind = kind;
-        this.experiment = new Experiment(configuration, NoiseWorkload.of(configuration));
+        this.experiment = new Experiment(configuration, NoiseWorkload.of(configuration), null);
         int n = experiment.workload().parameters();
         this.blocks = List.of(new ParameterBlock("x", n));
         this.loop = new QuorumLoop(

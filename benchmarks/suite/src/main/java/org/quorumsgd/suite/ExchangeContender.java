@@ -92,7 +92,7 @@ public final class ExchangeContender implements Contender {
     private static Experiment experiment(ExchangeComparison.Case size) {
         List<String> settings = Comparisons.quadratic(size.agents(), size.parameters(), size.placement());
         Configuration configuration = ConfigurationLoader.fromText("optimiser.name = sgd", "bench", settings);
-        return new Experiment(configuration, NoiseWorkload.of(configuration));
+        return new Experiment(configuration, NoiseWorkload.of(configuration), null);
     }
 
     /** No gradient begins early. */

@@ -55,7 +55,7 @@ public final class JobContender implements Contender {
 
     JobContender(Configuration configuration, Workload workload, Measure measure) {
         this.measure = measure;
-        this.experiment = new Experiment(configuration, workload);
+        this.experiment = new Experiment(configuration, workload, null);
         this.library =
                 experiment.workload().enable().stream().map(Notice::toString).collect(Collectors.joining("; "));
         this.context = openContext(measure.name());

@@ -71,7 +71,7 @@ final class RoundParts implements AutoCloseable {
 
     /** Nanoseconds beyond the steps. */
     private double roundWithoutSignal() {
-        RoundPlan plan = new RoundPlan(0, 1, 0, 0, List.of(), false);
+        RoundPlan plan = new RoundPlan(0, 1, 0, 0, List.of(), false, null, 0);
         CommonSignal unfelt = new CommonSignal(centre, HeapVector.zeros(0));
         return ExchangeContender.nanosBeyondSteps(() -> ensemble.round(plan, unfelt));
     }

@@ -13,7 +13,6 @@ import org.quorumsgd.features.Column;
  * @param earlier the column of the same name in the model that a warm start continues
  * @param frequent the training rows of each text that is not rare, in the order of the texts
  * @param isMostlyRare whether most of its texts are too rare to be categories
- *
  * @param numbers fits it as numbers
  * @param category fits it as a category or an id
  */

@@ -35,7 +35,6 @@ import org.quorumsgd.task.Task;
  * Sends every row to its agent, by its hash, and has the agents' rows written in the order of their hashes: one shuffle of the table.
  *
  * @param coder holds the vocabularies, which each executor receives and indexes once
- *
  */
 record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split)
         implements java.io.Serializable, AutoCloseable {

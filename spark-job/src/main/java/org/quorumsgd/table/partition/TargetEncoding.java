@@ -97,7 +97,6 @@ record TargetEncoding(
      * Returns the encoding with its statistics.
      *
      * @param kept what {@link #count} has found. The statistics of a column that is not in it are all 0.
-     *
      */
     TargetEncoding fitted(Map<Long, LongSums> kept, TableScan scan) {
         Map<Integer, Sums> all = new HashMap<>();

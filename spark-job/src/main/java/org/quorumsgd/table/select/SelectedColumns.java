@@ -48,7 +48,6 @@ import org.quorumsgd.table.column.TextKind;
  *
  * @param roles what is learnt; an offset is also the last of the features
  * @param binned whether the table preset preprocesses the columns
- *
  * @param elementNames see {@link ColumnStatements#elementNames}
  */
 public record SelectedColumns(

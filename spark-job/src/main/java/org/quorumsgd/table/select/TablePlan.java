@@ -25,7 +25,6 @@ import org.quorumsgd.task.Task;
  * @param kinds the entries of {@code data.column-kinds}
  * @param constraints those of {@code data.monotone-constraints}
  * @param binned whether the table preset preprocesses the columns
- *
  * @param findsTime whether a date in which the test rows follow all others becomes the time column
  */
 public record TablePlan(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Releases 0.4.0 to 0.6.0 have delivered the nights in their archives, with formats 1 and 2 of {@code gate.json}. */
+/** Releases 0.4.0 to 0.7.0 have delivered the nights in their archives, with formats 1 and 2 of {@code gate.json}. */
 @Tag("slow")
 final class ReleasedNightsTest {
     @TempDir
@@ -48,7 +48,8 @@ final class ReleasedNightsTest {
     @CsvSource({
         "3dc2554d, the mean of price has moved",
         "17e971a6, the mean size of price went from",
-        "9ab00f5a, the mean size of price went from"
+        "9ab00f5a, the mean size of price went from",
+        "fc963a2f, the mean size of price went from"
     })
     void theNextNightIsComparedWithTheirRecordAndOneOfThemCanBeWithdrawn(String release, String finding)
             throws IOException {
@@ -68,7 +69,7 @@ final class ReleasedNightsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3dc2554d, has an error of", "17e971a6, is inverted", "9ab00f5a, is inverted"})
+    @CsvSource({"3dc2554d, has an error of", "17e971a6, is inverted", "9ab00f5a, is inverted", "fc963a2f, is inverted"})
     @Tag("long")
     void aForecastIsContinuedAndAClassifierKeepsItsColumnsAndLabels(String release, String finding) throws IOException {
         ReleasedRunsTest.unpack(release, home);

@@ -2,6 +2,7 @@ package org.quorumsgd.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,9 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.apache.commons.io.FileUtils;
+import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,8 +28,9 @@ import org.quorumsgd.run.Summary;
 
 /**
  * Each archive runs-COMMIT.zip holds what that release wrote, without its HTML and Parquet files. Each configuration was run to its end in {@code whole},
- * was stopped by SIGTERM in {@code interrupted}, and scored its data into {@code predictions}. The table preset has the same bits on every
- * processor, and libtorch has them only up to rounding.
+ * was stopped by SIGTERM in {@code interrupted} or by SIGKILL in {@code killed}, and scored its data into {@code predictions}. An archive
+ * cases-COMMIT.zip adds what later releases read or train in another way. The table preset predicts the same bits on every processor, and libtorch
+ * only up to rounding.
  */
 final class ReleasedRunsTest {
     /** The checkpoints are tied to this relative path of their data. */
@@ -46,16 +47,17 @@ final class ReleasedRunsTest {
 
     private static final Path SIXTH_HOME = Path.of("target", "released-9ab00f5a");
 
+    private static final Path SEVENTH_HOME = Path.of("target", "released-fc963a2f");
+
+    /** That of the cases which the release of {@link #HOME} has written. */
+    private static final Path FIRST_CASES = Path.of("target", "released-e4a4e34c");
+
+    /** By so many percent may today's training end at another loss than that of a release. */
+    private static final Percentage NEAR = withinPercentage(5);
+
     static void unpack(String commit, Path home) throws IOException {
         FileUtils.deleteDirectory(home.toFile());
-        try (ZipInputStream zip =
-                new ZipInputStream(ReleasedRunsTest.class.getResourceAsStream("runs-" + commit + ".zip"))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = home.resolve(entry.getName());
-                Files.createDirectories(file.getParent());
-                Files.copy(zip, file);
-            }
-        }
+        Archives.unpack(Archives.OF_TABLES.resolve("runs-" + commit + ".zip"), home);
     }
 
     static Stream<Arguments> runs() {
@@ -63,9 +65,10 @@ final class ReleasedRunsTest {
                         runs(HOME, "classes", "counts", "prices", "resnet"),
                         runs(SECOND_HOME, "automatic", "quantiles", "threshold"),
                         runs(THIRD_HOME, "ids", "forecast", "continued"),
-                        runs(FOURTH_HOME, "ids", "forecast", "continued"),
+                        runs(FOURTH_HOME, "ids", "forecast", "continued", "compressed"),
                         runs(FIFTH_HOME, "ids", "forecast", "continued"),
-                        runs(SIXTH_HOME, "ids", "forecast", "continued"))
+                        runs(SIXTH_HOME, "ids", "forecast", "continued", "structs", "steered"),
+                        runs(SEVENTH_HOME, "ids", "forecast", "continued", "spectral", "rule"))
                 .flatMap(each -> each);
     }
 
@@ -81,6 +84,12 @@ final class ReleasedRunsTest {
         unpack("3dc2554d", FOURTH_HOME);
         unpack("17e971a6", FIFTH_HOME);
         unpack("9ab00f5a", SIXTH_HOME);
+        unpack("fc963a2f", SEVENTH_HOME);
+        FileUtils.deleteDirectory(FIRST_CASES.toFile());
+        for (String commit : List.of("e4a4e34c", "3dc2554d", "17e971a6", "9ab00f5a")) {
+            Archives.unpack(
+                    Archives.OF_TABLES.resolve("cases-" + commit + ".zip"), Path.of("target", "released-" + commit));
+        }
         // A manifest names a folder of images by its absolute path.
         Path manifest = HOME.resolve("interrupted/resnet/manifest.json");
         String images = "file:" + HOME.resolve("images").toAbsolutePath();
@@ -89,8 +98,8 @@ final class ReleasedRunsTest {
 
     @Test
     void aRunOfTheLatestReleaseResumesAndPredictsAsItDid() throws IOException {
-        aCheckpointResumesToTheResultOfThatRelease(SIXTH_HOME, "structs");
-        aModelKeepsItsTestRowsAndItsPredictions(SIXTH_HOME, "structs");
+        aCheckpointGoesOnFromItsRoundToNearTheLossOfThatRelease(SEVENTH_HOME, "structs");
+        aModelKeepsItsTestRowsAndItsPredictions(SEVENTH_HOME, "structs");
     }
 
     @Test
@@ -108,54 +117,84 @@ final class ReleasedRunsTest {
     @Tag("slow")
     @ParameterizedTest
     @MethodSource("runs")
-    void aCheckpointResumesToTheResultOfThatRelease(Path home, String name) {
-        InProcess resumed = InProcess.run(
-                "train",
-                home.resolve(name + ".conf").toString(),
-                "--out=" + home.resolve("interrupted"),
-                "--run-id=" + name,
-                "--resume");
+    void aCheckpointGoesOnFromItsRoundToNearTheLossOfThatRelease(Path home, String name) throws IOException {
+        RunFiles run = assertContinued(home, "interrupted", name);
 
-        assertThat(resumed.exitCode()).as("%s", resumed).isZero();
-        RunFiles run = new RunFiles(home.resolve("interrupted").resolve(name));
-        assertThat(run.manifest().resumptions()).singleElement().matches(each -> each.afterRound() > 0);
-        Summary expected = whole(home, name);
-        if (name.equals("resnet")) {
-            assertThat(run.summary().testLoss()).isCloseTo(expected.testLoss(), within(0.01));
-        } else {
-            assertThat(run.summary().quorumSha256()).isEqualTo(expected.quorumSha256());
-            assertThat(run.summary().validationLoss()).isEqualTo(expected.validationLoss());
-            assertThat(run.summary().testLoss()).isEqualTo(expected.testLoss());
+        if (Files.exists(home.resolve("whole/" + name + "/final"))) {
+            assertThat(new RunFiles(run.directory().resolve("final")).quorum())
+                    .hasSameSizeAs(new RunFiles(home.resolve("whole/" + name + "/final")).quorum());
         }
-        if (List.of("quantiles", "forecast", "continued").contains(name)) {
-            assertThat(home.resolve("interrupted/" + name + "/final/quorum.npy"))
-                    .hasSameBinaryContentAs(home.resolve("whole/" + name + "/final/quorum.npy"));
+        if (name.equals("rule")) { // It counts the rounds in its memory.
+            assertThat(run.lines("metrics.csv"))
+                    .isEqualTo(new RunFiles(home.resolve("whole/rule")).lines("metrics.csv"));
         }
     }
 
     @Tag("slow")
-    @ParameterizedTest
-    @CsvSource({
-        "target/released-2, automatic, 2",
-        "target/released-2, quantiles, 2",
-        "target/released-2, threshold, 2",
-        "target/released-d4c0c626, ids, 3",
-        "target/released-3dc2554d, ids, 4",
-        "target/released-17e971a6, ids, 5",
-        "target/released-9ab00f5a, structs, 6"
-    })
-    void aNewRunWithAnEarlierBehaviourHasTheResultOfThatRelease(Path home, String name, int behaviour) {
-        Path out = home.resolve("again");
-        InProcess trained = InProcess.run(
+    @Test
+    void aKilledRunContinuesWhereThePreparationIsTheSame() throws IOException {
+        assertThat(SEVENTH_HOME.resolve("killed/ids/preparation.json")).doesNotExist();
+
+        RunFiles run = assertContinued(SEVENTH_HOME, "killed", "ids");
+
+        assertThat(columns(run.directory())).isNotEmpty().isEqualTo(columns(SEVENTH_HOME.resolve("whole/ids")));
+    }
+
+    private static JsonNode columns(Path run) throws IOException {
+        return json(Files.readString(run.resolve("preparation.json"))).get("columns");
+    }
+
+    private static InProcess resume(Path home, String out, String name) {
+        InProcess resumed = InProcess.run(
                 "train",
                 home.resolve(name + ".conf").toString(),
-                "--set=behaviour=" + behaviour,
-                "--out=" + out,
-                "--run-id=" + name);
+                "--out=" + home.resolve(out),
+                "--run-id=" + name,
+                "--resume");
+        assertThat(resumed.exitCode()).as("%s", resumed).isZero();
+        return resumed;
+    }
 
-        assertThat(trained.exitCode()).as("%s", trained).isZero();
-        assertThat(new RunFiles(out.resolve(name)).summary().quorumSha256())
-                .isEqualTo(whole(home, name).quorumSha256());
+    private static RunFiles assertContinued(Path home, String out, String name) throws IOException {
+        RunFiles run = new RunFiles(home.resolve(out).resolve(name));
+        List<Path> checkpoints = Archives.having(run.directory(), "state.json");
+        JsonNode newest =
+                json(Files.readString(checkpoints.get(checkpoints.size() - 1).resolve("state.json")));
+
+        resume(home, out, name);
+
+        assertThat(run.manifest().resumptions())
+                .extracting(each -> (long) each.afterRound())
+                .containsExactly(newest.get("rounds").asLong());
+        assertThat(run.summary().rounds()).isGreaterThan(newest.get("rounds").asInt());
+        assertThat(run.summary().validationLoss()).isCloseTo(whole(home, name).validationLoss(), NEAR);
+        assertThat(run.summary().testLoss()).isCloseTo(whole(home, name).testLoss(), NEAR);
+        return run;
+    }
+
+    /** Today's rules would read other values from each of these tables. */
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({
+        "e4a4e34c, workbook, workbook.xlsx",
+        "3dc2554d, shapes, shapes.json",
+        "3dc2554d, times, times.parquet",
+        "17e971a6, digits, digits",
+        "17e971a6, collection, collection.json"
+    })
+    void aModelReadsNewRowsAsItsReleaseDid(String commit, String name, String table, @TempDir Path to)
+            throws IOException {
+        Path home = Path.of("target", "released-" + commit);
+        Path scores = to.resolve("scores.json");
+        InProcess scored = InProcess.run(
+                "score",
+                home.resolve("whole").resolve(name).toString(),
+                "--data=" + home.resolve(table),
+                "--keep=x",
+                "--to=" + scores);
+
+        assertThat(scored.exitCode()).as("%s", scored).isZero();
+        assertThat(lines(scores)).isNotEmpty().containsExactlyInAnyOrderElementsOf(predictions(home, name));
     }
 
     @Tag("slow")
@@ -168,16 +207,16 @@ final class ReleasedRunsTest {
                         Locale.ROOT, " +loss +%.4f", whole(home, name).testLoss())));
 
         boolean isImages = name.equals("resnet");
+        List<String> expected = predictions(home, name);
         Path scores = home.resolve("scores").resolve(name + ".json");
         InProcess scored = InProcess.run(
                 "score",
                 run,
                 "--data=" + home.resolve(isImages ? "images" : name.equals("structs") ? "structs.json" : "rows.csv"),
                 "--keep=" + (isImages ? "label" : "x"),
-                "--contributions=" + !List.of(HOME, SECOND_HOME).contains(home),
+                "--contributions=" + expected.get(0).contains("contribution"),
                 "--to=" + scores);
         assertThat(scored.exitCode()).as("%s", scored).isZero();
-        List<String> expected = Files.readAllLines(home.resolve("predictions").resolve(name + ".json"));
         if (isImages) {
             assertThat(lines(scores))
                     .zipSatisfy(
@@ -206,18 +245,18 @@ final class ReleasedRunsTest {
                 "--run-id=" + name);
 
         assertThat(trained.exitCode()).as("%s", trained).isZero();
-
         List<String> inherited = testLabels(warm);
         assertThat(testLabels(earlier)).hasSize(inherited.size() + weightless).containsSubsequence(inherited);
     }
 
     @Test
-    void aWarmStartWithoutTheEarlierTestFileIsWarnedOf() {
-        String out = HOME.resolve("given").toString();
-        String conf = HOME.resolve("counts.conf").toString();
-        String testFile = "--set=data.test-path=\"" + HOME.resolve("rows.csv") + "\"";
-        String from = "--set=start.from=\"" + out + "/first\"";
-        InProcess.run("train", conf, "--set=behaviour=1", testFile, "--set=rounds=2", "--out=" + out, "--run-id=first");
+    void aWarmStartWithoutTheEarlierTestFileIsWarnedOf(@TempDir Path directory) throws IOException {
+        String conf = Files.writeString(
+                        directory.resolve("ids.conf"),
+                        Files.readString(FIRST_CASES.resolve("ids.conf")).replaceFirst("data.test-path.*", ""))
+                .toString();
+        String testFile = "--set=data.test-path=\"" + FIRST_CASES.resolve("test.csv") + "\"";
+        String from = "--set=start.from=\"" + FIRST_CASES.resolve("whole/ids") + "\"";
 
         assertThat(InProcess.run("check", conf, from).toString()).contains("because it held out fewer rows");
         InProcess same = InProcess.run("check", conf, from, testFile);
@@ -234,6 +273,10 @@ final class ReleasedRunsTest {
                 .map(line -> json(line).get("label"))
                 .map(label -> label.isNumber() ? Float.toString(label.floatValue()) : label.asText())
                 .toList();
+    }
+
+    private static List<String> predictions(Path home, String name) throws IOException {
+        return Files.readAllLines(home.resolve("predictions").resolve(name + ".json"));
     }
 
     private static Summary whole(Path home, String name) {

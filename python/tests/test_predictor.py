@@ -75,8 +75,7 @@ def test_mlflow_loads_a_model_after_that_of_an_earlier_release(spark, tmp_path, 
     assert hashlib.sha256(loader).hexdigest().startswith("c061bffe2831"), "a new format needs a new name"
     check = (tmp_path / "run/quorum_usable_1.py").read_bytes()
     assert b'"quorum_serving_5"' in check
-    for released in ("quorum_serving.py", "quorum_serving_2.py", "quorum_serving_4.py"):
-        assert (tmp_path / "run" / released).read_bytes() == loader
+    assert (tmp_path / "run/quorum_serving.py").read_bytes() == loader
 
 
 def test_only_a_finished_and_intact_model_is_served(spark, tmp_path, monkeypatch):

@@ -145,7 +145,6 @@ public final class MlflowModel {
         ModelWriter loader = module(LOADER);
         files.put(CHECK + ".py", module("usable.py"));
         files.put(LOADER, loader);
-
         files.put(VERSIONED_LOADER + ".py", loader);
         files.putAll(environment(PYTHON, List.of("numpy", "onnxruntime", "pandas>=2")));
         files.put(

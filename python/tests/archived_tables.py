@@ -69,7 +69,9 @@ def times() -> None:
 
 
 def digits() -> None:
-    """Ids beyond 2^53, which are signed in one file and unsigned in the other."""
+    """Ids beyond 2^53, which are texts in training. Those of new rows are signed in one file and unsigned in another."""
+    texts = [str(2**60 + 1001 * int(price)) if price > 6 else "guest" for price in ROWS.price]
+    pq.write_table(pa.table({"x": ROWS.x, "id": texts, "kind": ROWS.kind}), "digits.parquet")
     Path("digits").mkdir()
     for name, rows, kind in (("signed", ROWS[:120], pa.int64()), ("unsigned", ROWS[120:], pa.uint64())):
         ids = pa.array([2**60 + 1001 * int(price) for price in rows.price], kind)

@@ -10,7 +10,7 @@ import pyarrow as pa
 from test_torch_worker import table
 from torch.nn import functional
 
-from quorumsgd.torch import pickling, predictions, since
+from quorumsgd.torch import pickling, predictions
 from quorumsgd.torch.columns import RAGGED
 from quorumsgd.torch.service import Service
 from quorumsgd.torch.trial import joined
@@ -38,14 +38,15 @@ def stream(rows):
 
 
 class Agent:
-    def __init__(self, parts, columns, behaviour=since.LATEST, batch_size=8):
+    def __init__(self, parts, columns, batch_size=8, **fields):
+        """`fields` are those of the layout that only a stored model has."""
         self.rows = pa.record_batch(columns)
-        run = {"behaviour": behaviour, "shapes": shapes_of(self.rows)}
+        run = {"shapes": shapes_of(self.rows)} | fields
         self._build = "model.pkl", pickling.dumps(parts), [], 1, run
         tried = self.worker().building
         self.settings = tried.settings()["values"]
         self.batch_size = self.settings.get("batch-size", batch_size)
-        found = tried.trial(stream(self.rows.slice(0, 16)), self.batch_size, "label", run["shapes"], behaviour)
+        found = tried.trial(stream(self.rows.slice(0, 16)), self.batch_size, "label", run["shapes"])
         self.findings = json.loads(json.dumps(found))
         assert self.findings["reproducible"], self.findings["unsaved"]
         self.layout = self.findings["layout"]

@@ -16,7 +16,6 @@ import pandas as pd
 import pytest
 import torch
 import transformers
-from one_agent import Agent
 from pyspark import cloudpickle
 from sklearn.datasets import load_digits
 from test_torch_huggingface import STEADY, TASKS, by_trainer, require_same, training_arguments
@@ -24,9 +23,7 @@ from torch import nn
 from torch.nn import functional
 
 from quorumsgd import QuorumWarning
-from quorumsgd._keys import KEYS
 from quorumsgd.torch import QuorumTorch, from_lightning, from_transformers
-from quorumsgd.torch.adapters import base
 
 EXAMPLE = Path(__file__).parents[1] / "examples" / "fine_tuning.py"
 LINES = pd.DataFrame(
@@ -149,33 +146,6 @@ def test_a_fit_on_conversations_reports_its_cuts_and_answers_wherever_it_is_used
     assert list(served.predict(pd.DataFrame({"messages": asked})).prediction) == WANTED
 
 
-def test_a_run_of_behaviour_5_keeps_the_functions_of_its_release(tmp_path):
-    """A file of model.python calls today's adapter when its run is resumed or scored."""
-    task = TASKS["numbers"]
-    model, tokenizer = task.model(tmp_path), task.processor()
-
-    def prepare(rows):
-        return {"tokens": dict(tokenizer(rows["text"], padding=True, return_tensors="pt"))}
-
-    released = {
-        "model": model,
-        "prepare": prepare,
-        "loss": lambda module, rows: module(**rows["tokens"], labels=rows["label"].long()).loss,
-        "predict": lambda module, rows: module(**rows["tokens"]).logits,
-        "optimizer": lambda module: torch.optim.AdamW(module.parameters(), 5e-5, weight_decay=0, fused=True),
-        "scheduler": lambda optimizer, steps: torch.optim.lr_scheduler.LambdaLR(optimizer, lambda t: 1 - t / steps),
-    }
-    outer = base.BUILDING.set(base.Run(behaviour=5))
-    parts = from_transformers(model, tokenizer, lr=1, weight_decay=1)
-    base.BUILDING.reset(outer)
-    before, now = (Agent(each, task.columns, behaviour=5) for each in (released, parts))
-
-    assert now.train(2) == before.train(2)
-    assert now.settings == {}
-    assert torch.equal(now.service.updates.save_optimizer(), before.service.updates.save_optimizer())
-    assert now.transform(task.columns) == before.transform(task.columns)
-
-
 class Classifier(lightning.LightningModule):
     def __init__(self):
         super().__init__()
@@ -231,7 +201,3 @@ def test_a_lightning_module_trains_with_its_scheduler_and_logs(spark, by_value):
     assert evaluated.validation_epoch.tolist() == last_step_begins.astype(int).tolist()
     assert list(trained.module().state_dict()) == ["layers.weight", "layers.bias"]
     assert len(trained.transform(rows.drop("label")).first().prediction) == 10
-
-
-def test_an_adapter_outside_a_run_has_the_behaviour_of_new_runs():
-    assert base.current_run().behaviour == next(key.default for key in KEYS if key.name == "behaviour")

@@ -103,7 +103,6 @@ def test_prefetching_changes_no_clipped_gradient(spark):
 @pytest.mark.parametrize(
     ("stated", "name"),
     [
-        ({"behaviour": 6}, "adamw"),
         ({"optimiser_weight_decay": 0.1}, "adamw"),
         ({"algorithm": "diloco"}, "adamw"),
         ({"algorithm": "downpour"}, "nesterov"),

@@ -1,6 +1,8 @@
 """Large embedding tables get autograd's gradients, although only their looked-up rows are written."""
 
 import math
+from contextlib import nullcontext
+from unittest import mock
 
 import numpy as np
 import pytest
@@ -8,6 +10,8 @@ import torch
 from one_agent import BUFFERS, DEVICE, GRADIENT, POSITION, Agent
 from torch import nn
 from torch.utils.checkpoint import checkpoint
+
+from quorumsgd.torch.embeddings import Embeddings
 
 IDS, SIZE, STEPS = 1 << 15, 8, 5
 COLUMNS = {"ids": [[row % 3, 7 * row, row + 1] for row in range(SIZE * STEPS)]}
@@ -75,9 +79,15 @@ USES = {
 }
 
 
-def gradients(parts, behaviour, clips):
+def agent_of(parts, by_rows):
+    """Without `by_rows`, autograd computes the gradients of the tables."""
+    with nullcontext() if by_rows else mock.patch.object(Embeddings, "of", return_value=None):
+        return Agent({"model": Lookup, "loss": plain} | parts, COLUMNS)
+
+
+def gradients(parts, by_rows, clips):
     """Returns each step's gradient, its norm and its unused parameters."""
-    agent, found = Agent({"model": Lookup, "loss": plain} | parts, COLUMNS, behaviour), []
+    agent, found = agent_of(parts, by_rows), []
     service = agent.service
     service.gradients.announce(0, np.arange(STEPS * SIZE, dtype=np.int32).tobytes(), list(range(STEPS)), True)
     for step in range(STEPS):
@@ -93,7 +103,7 @@ def gradients(parts, behaviour, clips):
 @pytest.mark.parametrize("use", USES)
 @pytest.mark.parametrize("clips", [False, True])
 def test_gradients_and_norms_are_those_of_autograd(use, clips):
-    (found, is_by_rows), (expected, _) = gradients(USES[use], 7, clips), gradients(USES[use], 6, clips)
+    (found, is_by_rows), (expected, _) = gradients(USES[use], True, clips), gradients(USES[use], False, clips)
 
     assert is_by_rows == (
         DEVICE == "cpu"
@@ -116,7 +126,7 @@ def test_an_optimiser_leaves_nothing_in_the_next_gradient(kind, options):
     def optimizer(module):
         return kind(module.parameters(), 0.01, **options)
 
-    agents = [Agent({"model": Lookup, "loss": plain, "optimizer": optimizer}, COLUMNS, each) for each in (7, 6)]
+    agents = [agent_of({"optimizer": optimizer}, by_rows) for by_rows in (True, False)]
     for agent in agents:
         agent.train(1)
 

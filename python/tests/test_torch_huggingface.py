@@ -1,6 +1,5 @@
 """Hugging Face's tasks beside its real Trainer and pipelines, on tiny models and without Spark."""
 
-import contextvars
 import copy
 import dataclasses
 import io
@@ -18,7 +17,6 @@ from one_agent import DEVICE, Agent
 from PIL import Image
 
 from quorumsgd.torch import from_transformers, preparation
-from quorumsgd.torch.adapters.base import BUILDING, Run
 from quorumsgd.torch.adapters.huggingface import arguments, padding
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.rejection import RejectedError
@@ -342,24 +340,6 @@ def test_predict_takes_a_plain_dict(tmp_path):
         expected = module(**task.processor()(TEXTS[:4], padding=True, return_tensors="pt")).logits
 
     torch.testing.assert_close(found, expected)
-
-
-def test_a_language_model_of_behaviour_5_has_no_predictions_as_in_its_release(tmp_path):
-    task = TASKS["causal"]
-
-    found = Agent(from_transformers(task.model(tmp_path), task.processor(), label=None), task.columns, 5).findings
-
-    assert (found["predicts"], found["warnings"]) == (False, [])
-
-
-def test_behaviour_5_keeps_its_optimizer_where_the_default_is_not_fused(tmp_path, monkeypatch):
-    monkeypatch.setitem(arguments.HONOURED, "optim", "adamw_torch")  # as with PyTorch 2.3
-    task, context = TASKS["numbers"], contextvars.copy_context()
-    context.run(BUILDING.set, Run(5))
-
-    parts = context.run(from_transformers, task.model(tmp_path), task.processor())
-
-    assert [group["fused"] for group in parts["optimizer"](parts["model"]()).param_groups] == [True]
 
 
 def predictions_of_library(name, directory, columns):

@@ -280,18 +280,18 @@ def test_with_an_sft_config_a_token_may_span_prompt_and_completion(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("keywords", "behaviour", "prompts"),
+    ("keywords", "is_plain", "prompts"),
     [
-        ({"max_length": 16, "max_new_tokens": 1}, 7, [range(14)]),
-        ({"max_length": 16, "max_new_tokens": 1, "truncation_mode": "keep_end"}, 7, [range(8, 22)]),
-        ({"max_length": 16}, 7, [range(13), range(7)]),
-        ({}, 7, [range(22), range(15)]),
-        ({}, 6, [range(22)]),
+        ({"max_length": 16, "max_new_tokens": 1}, False, [range(14)]),
+        ({"max_length": 16, "max_new_tokens": 1, "truncation_mode": "keep_end"}, False, [range(8, 22)]),
+        ({"max_length": 16}, False, [range(13), range(7)]),
+        ({}, False, [range(22), range(15)]),
+        ({}, True, [range(22)]),
     ],
 )
-def test_a_prompt_gives_way_only_to_an_answer_that_needs_the_room(keywords, behaviour, prompts, tmp_path, monkeypatch):
+def test_a_prompt_gives_way_only_to_an_answer_that_needs_the_room(keywords, is_plain, prompts, tmp_path, monkeypatch):
     parts = from_transformers(llama(tmp_path), tokenizer(), **keywords)
-    agent, seen = Agent(parts, {"text": ASKED, "label": ANSWERS}, behaviour), []
+    agent, seen = Agent(parts, {"text": ASKED, "label": ANSWERS}, plainTexts=is_plain), []
     generate = agent.network.module.generate
 
     def endless(input_ids, max_new_tokens, **options):
@@ -437,38 +437,22 @@ def test_a_model_that_sampled_is_saved_as_a_greedy_one(tmp_path):
     assert (saved.do_sample, saved.use_cache) == (False, True)
 
 
-@pytest.mark.parametrize(("stated", "behaviour", "size"), [(32, 7, 32), (None, 7, 8), (32, 6, 1)])
-def test_accumulation_does_not_shrink_the_batches_of_transform(stated, behaviour, size, tmp_path):
+@pytest.mark.parametrize(("stated", "ignores", "size"), [(32, False, 32), (None, False, 8), (32, True, 1)])
+def test_accumulation_does_not_shrink_the_batches_of_transform(stated, ignores, size, tmp_path):
     sizes = {"per_device_train_batch_size": 1, "gradient_accumulation_steps": 16, "per_device_eval_batch_size": stated}
     parts = from_transformers(llama(tmp_path), tokenizer(), **sizes)
-    agent = Agent(parts | {"predict": lambda module, rows: [rows.size] * rows.size}, {"text": TEXTS}, behaviour)
+    parts["predict"] = lambda module, rows: [rows.size] * rows.size
+    agent = Agent(parts, {"text": TEXTS}, ignoresSftArguments=ignores)
 
     found = agent.transform({"text": TEXTS[: agent.settings["evaluation.batch-size"]]})
 
     assert set(found["prediction"]) == {size}
 
 
-@pytest.mark.parametrize(
-    ("columns", "keywords", "warning"),
-    [
-        ({"text": TEXTS}, {}, "the texts get no end token"),
-        ({"text": ASKED, "label": ANSWERS}, {"collator": hf.DataCollatorWithFlattening()}, "attend to each other"),
-    ],
-)
-def test_behaviour_6_warns_where_it_is_wrong(columns, keywords, warning, tmp_path):
-    parts = from_transformers(llama(tmp_path), tokenizer(), **keywords)
-
-    (found,) = Agent(parts, columns, 6).findings["warnings"]
-
-    assert warning in found
-    assert not Agent(parts, columns).findings["warnings"]
-
-
-def test_behaviour_6_ignores_what_only_an_sft_config_has(tmp_path):
+def test_a_stored_model_may_ignore_what_only_an_sft_config_has_and_get_no_end_token(tmp_path):
     model, columns = llama(tmp_path, max_position_embeddings=2048), {"text": ["w1 " * 1100] * 2}
-    agent = Agent(
-        from_transformers(model, tokenizer(), args=sft_config(tmp_path, per_device_train_batch_size=1)), columns, 6
-    )
+    parts = from_transformers(model, tokenizer(), args=sft_config(tmp_path, per_device_train_batch_size=1))
+    agent = Agent(parts, columns, ignoresSftArguments=True, plainTexts=True)
 
     assert agent.network.rows(agent.rows)._ready()["tokens"]["input_ids"].shape == (2, 1101)
 

@@ -108,17 +108,16 @@ def test_muon_and_adamw_follow_their_schedules_also_after_a_restart(optimizer, s
 
 
 @pytest.mark.parametrize(
-    ("kind", "scheduler", "behaviour", "warning"),
+    ("kind", "scheduler", "warning"),
     [
-        (Both, linear, 6, "Muon inside Both does not follow the rates of its param_groups with behaviour 6"),
-        (Deaf, None, 7, "Muon inside Deaf does not follow the rates of its param_groups, so"),
-        (Forgetful, linear, 7, "The state_dict of Forgetful leaves out the Muon inside it"),
+        (Deaf, None, "Muon inside Deaf does not follow the rates of its param_groups, so"),
+        (Forgetful, linear, "The state_dict of Forgetful leaves out the Muon inside it"),
     ],
 )
-def test_a_wrapper_that_loses_something_is_named(kind, scheduler, behaviour, warning):
+def test_a_wrapper_that_loses_something_is_named(kind, scheduler, warning):
     parts = functions(optimizer=lambda module: kind(module), scheduler=scheduler)
 
-    assert warning in Agent(parts, COLUMNS, behaviour).findings["warnings"][0]
+    assert warning in Agent(parts, COLUMNS).findings["warnings"][0]
 
 
 @pytest.mark.parametrize(

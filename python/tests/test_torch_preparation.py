@@ -197,7 +197,7 @@ def in_half(dtype, weight):
 @pytest.mark.parametrize("weight", [1e-7, 1, 1e4])
 def test_gradients_in_float16_are_those_of_float32(weight):
     def gradient(dtype, state):
-        network, findings = tried(behaviour=5, **in_half(dtype, weight))
+        network, findings = tried(**in_half(dtype, weight))
         layout = findings["layout"]
         position = Flat(trial.joined(network.module, layout["parameters"]))
         result, network = Flat(position.values.clone()), Network(network.definition, layout, CPU)

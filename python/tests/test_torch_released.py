@@ -5,6 +5,7 @@ import subprocess
 import sys
 import zipfile
 from pathlib import Path
+from typing import Any
 
 import mlflow
 import numpy as np
@@ -13,76 +14,98 @@ import pytest
 from test_torch_commands import quorum
 from torch_models import lora, portable
 
-from quorumsgd.torch import QuorumTorchModel
+from quorumsgd.torch import QuorumTorchModel, load_module, serving
+
+# By this share may today's training end at another loss than that of a release.
+NEAR = 0.05
+# Each archive and run, with the table that it has scored. Those of the first release are no MLflow models.
+FIRST = [
+    ("run-e4a4e34c", "python", "rows.csv"),
+    ("cases-e4a4e34c", "gaps", "gaps.json"),
+    ("cases-e4a4e34c", "half", "rows.csv"),
+]
+SERVED = [
+    ("run-9cf37c62", "python", "rows.csv"),
+    ("run-17e971a6", "python", "rows.csv"),
+    ("cases-17e971a6", "classifier", "new.json"),
+    ("cases-17e971a6", "lightning", "rows.csv"),
+    ("run-9ab00f5a", "python", "rows.csv"),
+    ("run-9ab00f5a", "sharded", "rows.csv"),
+    ("cases-9ab00f5a", "causal", "long.json"),
+    ("run-fc963a2f", "python", "rows.csv"),
+    ("run-fc963a2f", "sharded", "rows.csv"),
+    ("run-fc963a2f", "chat", "new.json"),
+]
 
 
-def unpack(release, home):
-    with zipfile.ZipFile(Path(__file__).with_name(f"run-{release}.zip")) as archive:
-        archive.extractall(home)
+def unpack(archive: str, home: Path) -> Path:
+    with zipfile.ZipFile(Path(__file__).with_name(f"{archive}.zip")) as files:
+        files.extractall(home)
     return home
 
 
-@pytest.fixture
-def home(release, tmp_path, monkeypatch):
-    for name, value in portable.ENVIRONMENT.items():
-        monkeypatch.setenv(name, value)
-    return unpack(release, tmp_path)
-
-
-def read(run, name):
+def read(run: Path, name: str) -> Any:
     return json.loads((run / name).read_text())
 
 
-def resume_and_score(home, run, *settings):
-    """Returns the summaries of the whole and the resumed run, and today's and the released predictions."""
-    resume = "train", f"{run}.conf", "--out=interrupted", f"--run-id={run}", "--resume", *settings
-    quorum(home, *resume, "then", "score", f"whole/{run}", "--data=rows.csv", "--keep=x", "--to=scores")
-    predicted = pd.read_parquet(home / "scores"), pd.read_json(home / f"predictions/{run}.json", lines=True)
-    summaries = [read(home / kind / run, "summary.json") for kind in ("whole", "interrupted")]
-    return *summaries, [np.stack(each.prediction) for each in predicted]
+def assert_predicted(found: pd.DataFrame, home: Path, run: str) -> None:
+    """The models round differently on other processors."""
+    expected = pd.read_json(home / f"predictions/{run}.json", lines=True, dtype=False).drop(columns="x")
+    assert list(found.columns) == list(expected.columns)
+    if isinstance(expected.prediction[0], str):
+        assert list(found.prediction) == list(expected.prediction)
+    else:
+        np.testing.assert_allclose(np.stack(found.prediction), np.stack(expected.prediction), rtol=1e-5, atol=1e-5)
 
 
-@pytest.mark.parametrize(
-    ("release", "run", "placement", "algorithm", "delay"),
-    [
-        ("17e971a6", "python", "auto", "diloco", 0.25),
-        ("17e971a6", "python", "sharded", "diloco", 0.25),
-        ("9ab00f5a", "python", "sharded", "diloco", 0.25),
-        ("9ab00f5a", "sharded", "sharded", "qsgd", 0),
-    ],
-)
-def test_a_stopped_run_resumes_to_the_released_hash_and_a_model_keeps_its_predictions(
-    home, run, placement, algorithm, delay
-):
-    whole, resumed, predictions = resume_and_score(home, run, f"--set=placement={placement}")
-
-    manifest = read(home / "interrupted" / run, "manifest.json")
-    assert manifest["resumptions"][0]["after_round"] > 0
-    assert manifest["configuration"]["placement"] == placement
-    assert manifest["configuration"]["algorithm"] == algorithm
-    assert manifest["configuration"]["coupling"]["period-rule"] == "steered"
-    assert manifest["configuration"]["exchange"]["delay"] == delay
-    for figure in ("quorum_sha256", "validation_loss", "test_loss"):
-        assert resumed[figure] == whole[figure]
-    np.testing.assert_allclose(*predictions, rtol=1e-6)
+def newest_round(run: Path) -> int:
+    return max(read(each.parent, each.name)["rounds"] for each in run.glob("checkpoints/*/state.json"))
 
 
-@pytest.mark.parametrize("release", ["e4a4e34c", "9cf37c62"])
-def test_a_model_of_an_early_release_resumes_and_scores(tmp_path, release):
-    """These models round differently on other processors.
-
-    They must not have a bias directly before batch normalization. The gradient of such a bias is only rounding error,
-    which Adam scales up to full steps, so the losses would differ by percents between processors.
-    """
-    whole, resumed, predictions = resume_and_score(unpack(release, tmp_path), "python")
-
+def assert_continued(home: Path, run: str, stopped_after: int) -> None:
+    whole, resumed = (read(home / kind / run, "summary.json") for kind in ("whole", "interrupted"))
+    resumptions = read(home / "interrupted" / run, "manifest.json")["resumptions"]
+    assert [each["after_round"] for each in resumptions] == [stopped_after]
+    assert stopped_after < resumed["rounds"]
     for figure in ("validation_loss", "test_loss"):
-        assert resumed[figure] == pytest.approx(whole[figure], rel=1e-4)
-    np.testing.assert_allclose(*predictions, rtol=1e-5)
+        assert resumed[figure] == pytest.approx(whole[figure], rel=NEAR, abs=0.005)
+
+
+@pytest.mark.parametrize(("archive", "run", "table"), FIRST + SERVED)
+def test_a_stopped_run_goes_on_to_near_the_released_loss_and_a_model_keeps_its_predictions(
+    archive: str, run: str, table: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name, value in portable.ENVIRONMENT.items():
+        monkeypatch.setenv(name, value)
+    home = unpack(archive, tmp_path)
+    stopped_after = newest_round(home / "interrupted" / run)
+    resume = "train", f"{run}.conf", "--out=interrupted", f"--run-id={run}", "--resume"
+    placement = ["--set=placement=sharded"] * (archive == "run-9ab00f5a")
+
+    quorum(home, *resume, *placement, "then", "score", f"whole/{run}", f"--data={table}", "--keep=x", "--to=scores")
+
+    assert_predicted(pd.read_parquet(home / "scores").drop(columns="x"), home, run)
+    assert_continued(home, run, stopped_after)
+    layout = read(home / "interrupted" / run, "python.json")["layout"]
+    assert not layout.keys() & {"behaviour", "keepsCompiled", "skipsRecognition", "ignoresSftArguments", "plainTexts"}
+
+
+@pytest.mark.parametrize(("archive", "run", "table"), SERVED)
+def test_a_model_keeps_its_predictions_without_java(archive: str, run: str, table: str, tmp_path: Path) -> None:
+    home = unpack(archive, tmp_path)
+    rows = pd.read_csv(home / table) if table.endswith(".csv") else pd.read_json(home / table, lines=True)
+
+    assert_predicted(serving.Model(str(home / "whole" / run / "python.json")).predict(rows), home, run)
+
+
+def test_a_compiled_module_of_an_early_release_keeps_the_names_of_its_state(tmp_path: Path) -> None:
+    module = load_module(unpack("cases-e4a4e34c", tmp_path) / "whole/gaps")
+
+    assert list(module.state_dict()) == ["_orig_mod.weight", "_orig_mod.bias"]
 
 
 def test_mlflow_serves_python_models_of_two_releases_side_by_side(tmp_path, monkeypatch):
-    unpack("9cf37c62", tmp_path)
+    unpack("run-9cf37c62", tmp_path)
     monkeypatch.setenv("MLFLOW_TRACKING_URI", (tmp_path / "mlruns").as_uri())
     train = "train", "python.conf", "--out=new", "--run-id=python", "--set=rounds=2"
     quorum(tmp_path, *train, "then", "score", "new/python", "--data=rows.csv", "--to=scores")
@@ -100,8 +123,10 @@ def test_mlflow_serves_python_models_of_two_releases_side_by_side(tmp_path, monk
     assert len(loaders) == 1, "a changed loader needs a new name"
 
 
-def test_a_fit_with_lora_keeps_its_predictions_and_resumes_to_its_parameters(spark, tmp_path):
-    home = unpack("9ab00f5a", tmp_path)
+@pytest.mark.parametrize("archive", ["run-9ab00f5a", "run-fc963a2f"])
+def test_a_fit_with_lora_keeps_its_predictions_and_goes_on(spark: Any, archive: str, tmp_path: Path) -> None:
+    home = unpack(archive, tmp_path)
+    stopped_after = newest_round(home / "interrupted/lora")
     scored = QuorumTorchModel.load(str(home / "whole/lora")).transform(lora.rows(spark).coalesce(1)).toPandas()
     # The run is tied to its relative path, and the shared session has another working directory.
     subprocess.run([sys.executable, lora.__file__, "interrupted"], cwd=home, check=True)
@@ -109,9 +134,4 @@ def test_a_fit_with_lora_keeps_its_predictions_and_resumes_to_its_parameters(spa
     expected = pd.read_json(home / "predictions/lora.json", lines=True)
     np.testing.assert_allclose(np.stack(scored.prediction), np.stack(expected.prediction), atol=1e-4)
     assert list(scored.prediction_label) == list(expected.prediction_label)
-    whole, resumed = home / "whole/lora", home / "interrupted/lora"
-    manifest, rounds = read(resumed, "manifest.json"), read(whole, "summary.json")["rounds"]
-    assert manifest["configuration"]["behaviour"] == 6
-    assert 0 < manifest["resumptions"][0]["after_round"] < rounds == read(resumed, "summary.json")["rounds"]
-    # One step of Adam moves a parameter by up to 1e-2, and another processor rounds it by about 1e-6.
-    np.testing.assert_allclose(np.load(resumed / "quorum.npy"), np.load(whole / "quorum.npy"), atol=2e-4)
+    assert_continued(home, "lora", stopped_after)

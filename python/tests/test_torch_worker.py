@@ -40,9 +40,9 @@ def table(*batches):
 SAMPLE = table(pa.record_batch({"pixels": torch.arange(8.0 * 64).cos().view(8, 64).tolist(), "label": range(8)}))
 
 
-def tried(behaviour=2, **parts):
+def tried(**parts):
     code = pickling.dumps(digits.awkward() | parts)
-    return trial.run(lambda: Definition.build("model.pkl", code, [], 1), CPU, SAMPLE, 8, "label", behaviour=behaviour)
+    return trial.run(lambda: Definition.build("model.pkl", code, [], 1), CPU, SAMPLE, 8, "label")
 
 
 @pytest.mark.long
@@ -73,13 +73,12 @@ def test_the_trial_holds_what_a_plain_loop_does(frozen, copies):
         layers = nn.ModuleList(nn.Linear(64, 140_000, bias=False) for _ in range(10))
         return layers.requires_grad_(not frozen).append(nn.Linear(64, 1))
 
-    tried(5)  # for its imports
+    tried()  # for its imports
     with open("/proc/self/clear_refs", "w") as peak:
         peak.write("5")
     before = trial.memory.peak_bytes()
 
     tried(
-        5,
         model=model,
         loss=lambda model, rows: sum(layer(rows["pixels"]).mean() for layer in model),
         predict=None,
@@ -121,7 +120,7 @@ def test_sums_in_single_precision_are_right_at_every_scale(scale):
 def test_a_late_write_to_a_large_model_is_rejected(written, begins_round):
     position = torch.ones(LARGE + 3)
     parameters = dict(zip(("bias", "weight"), position.split([3, LARGE]), strict=True))
-    guard = WriteGuard(parameters, True)
+    guard = WriteGuard(parameters)
     for _ in range(9):
         guard.step(position, float, None)
     if begins_round:
@@ -136,7 +135,7 @@ def test_a_late_write_to_a_large_model_is_rejected(written, begins_round):
 def test_a_write_to_one_value_of_a_small_model_is_rejected_at_any_step(asks_for_access, view):
     position = torch.ones(1003)
     parameters = dict(zip(("bias", "weight"), position.split([3, 1000]), strict=True))
-    guard, address = WriteGuard(parameters, True), position.data_ptr()
+    guard, address = WriteGuard(parameters), position.data_ptr()
     for _ in range(9):
         position.mul_(0.5)  # as the optimiser does between two passes
         guard.step(position, lambda: position.data.mul_(1) if asks_for_access else position.sum(), None)
@@ -148,7 +147,7 @@ def test_a_write_to_one_value_of_a_small_model_is_rejected_at_any_step(asks_for_
 
 def test_a_write_through_an_older_numpy_array_is_rejected_at_the_next_round():
     position = torch.ones(9)
-    guard, alias = WriteGuard({"weight": position}, True), position.numpy()
+    guard, alias = WriteGuard({"weight": position}), position.numpy()
     for _ in range(9):
         guard.step(position, float, None)
     guard.check_next_step_fully()
@@ -165,7 +164,7 @@ def test_a_pass_that_cannot_share_its_parameters_is_repeated():
             raise RuntimeError("Materializing a storage in the loop function of at::parallel_for is forbidden")
         return 0.5
 
-    guard = WriteGuard({"weight": position}, True)
+    guard = WriteGuard({"weight": position})
 
     assert [guard.step(position, work, lambda: undone.append(True)) for _ in range(2)] == [0.5, 0.5]
     assert undone == [True]
@@ -354,7 +353,7 @@ def test_a_restored_optimiser_takes_the_same_steps(name):
 
 def test_a_worker_that_builds_its_model_anew_forgets_the_optimiser():
     building, layout = Service("cpu", 1).building, tried()[1]["layout"]
-    building.build("model.pkl", pickling.dumps(digits.awkward()), [], 1, {"behaviour": 2, "shapes": {}})
+    building.build("model.pkl", pickling.dumps(digits.awkward()), [], 1, {"shapes": {}})
     building.adopt(layout)
     first = building.stepper
 

@@ -15,8 +15,8 @@ RAGGED = -1
 def values(column: pa.Array, device: torch.device, shape: Sequence[int] | None) -> Any:
     """Returns a tensor or a list.
 
-    `shape` has the lengths of the column's arrays in the whole training table, by depth. It is None for a model of
-    behaviour 1, whose minibatches each decide for themselves.
+    `shape` has the lengths of the column's arrays in the whole training table, by depth. With None, each minibatch
+    decides for itself.
     """
     kind = column.type
     if not is_numeric(kind):

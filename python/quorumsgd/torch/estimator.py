@@ -212,8 +212,6 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         for name, function in functions.items():
             if not callable(function) and (function is not None or name in ("model", "loss")):
                 raise ParameterError(f"Invalid {name}: {type(function).__name__} (expected a function)")
-        if functions["prepare"] is None:  # Earlier releases, which do not know it, can then open the model.
-            del functions["prepare"]
         if self._given("adapter") is not None:
             functions["adapter"] = self._given("adapter")
         try:

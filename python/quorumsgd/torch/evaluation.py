@@ -9,7 +9,6 @@ from collections.abc import Iterator, Mapping
 import torch
 from torch import Tensor
 
-from quorumsgd.torch import since
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.notes import Notes, require_own
@@ -40,7 +39,6 @@ def sums(
                 assert labels is not None
                 labels = labels.nan_to_num(-1).to(scores.device)
                 known = (labels >= 0) & (labels < scores.shape[1]) & (labels != network.ignored_label)
-                known |= network.behaviour < since.KNOWN_LABELS
                 errors += int(((scores.argmax(1) != labels) & known).sum())
                 count = int(known.sum())
             if notes and count:

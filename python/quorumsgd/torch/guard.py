@@ -24,8 +24,8 @@ class WriteGuard:
     values of each parameter, and a small one on the CPU nothing, until something asks for write access to its memory.
     """
 
-    def __init__(self, parameters: dict[str, Tensor], is_active: bool) -> None:
-        self._names, self._parameters, self._is_active = list(parameters), list(parameters.values()), is_active
+    def __init__(self, parameters: dict[str, Tensor]) -> None:
+        self._names, self._parameters = list(parameters), list(parameters.values())
         self._lengths = [each.numel() for each in self._parameters]
         self.is_small = sum(self._lengths) < LARGE
         self._full_steps = _FIRST_STEPS
@@ -40,8 +40,6 @@ class WriteGuard:
         self._full_steps = max(1, self._full_steps)
 
     def _norms(self) -> Tensor:
-        if not self._is_active:
-            return self._parameters[0].new_empty(0)
         return _norms([each.detach() for each in self._parameters])
 
     @contextmanager
@@ -53,9 +51,9 @@ class WriteGuard:
     def step(self, position: Tensor, work: Callable[[], Tensor], undo: Callable[[], None]) -> Tensor:
         """Returns the result of a pass. `position` is the vector of which the parameters are views."""
         self._full_steps -= 1
-        if self.is_small and position.is_cpu and self._is_active:
+        if self.is_small and position.is_cpu:
             return self._small_step(position, work, undo)
-        if self._full_steps >= 0 or self.is_small or not self._is_active:
+        if self._full_steps >= 0 or self.is_small:
             with self.fully():
                 return work()
         bits = position.view(torch.int32)

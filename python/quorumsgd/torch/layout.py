@@ -17,26 +17,30 @@ class Direction(_Vector, total=False):
     iterated: bool
 
 
-class _FirstLayout(TypedDict):
+class _RequiredLayout(TypedDict):
     seed: int
     parameters: list[Described]
     buffers: list[Described]
     frozenSha256: str
     label: str | None
     inputs: list[str]
-
-
-class Layout(_FirstLayout, total=False):
-    """Earlier versions of python.json lack the fields of this class."""
-
-    behaviour: int
     shapes: dict[str, list[int]] | None
+
+
+class Layout(_RequiredLayout, total=False):
+    """The fields of this class may be absent."""
+
     ignoredLabel: int | None
     directions: list[Direction] | None
     scalesLoss: bool
     blueprint: str | None
     derivedColumns: list[str]
     requirements: list[str]
+    keepsCompiled: bool
+    skipsRecognition: bool
+    zeroBatchIndex: bool
+    ignoresSftArguments: bool
+    plainTexts: bool
 
 
 class DeviceMemory(TypedDict):

@@ -12,7 +12,7 @@ import pyarrow as pa
 import torch
 from torch import Tensor
 
-from quorumsgd.torch import determinism, since, state
+from quorumsgd.torch import determinism, state
 from quorumsgd.torch.definition import Definition, seed_all
 from quorumsgd.torch.embeddings import Embeddings
 from quorumsgd.torch.empty_means import EmptyMeans
@@ -43,9 +43,8 @@ class Network:
         self.module = _moved(definition.module, device)
         self.device = device
         self.label: str | None = layout["label"]
-        self.behaviour: int = layout.get("behaviour") or 1
         self.ignored_label: int = -1 if (ignored := layout.get("ignoredLabel")) is None else ignored
-        self.shapes: dict[str, list[int]] | None = layout["shapes"] if self.behaviour >= since.TABLE_SHAPES else None
+        self.shapes: dict[str, list[int]] | None = layout["shapes"]
         self.preparer = Preparer(definition.prepare, self.shapes, processes) if definition.prepare else None
         self.scales_loss = bool(layout.get("scalesLoss"))
         self.notes = Notes()
@@ -56,7 +55,7 @@ class Network:
         self._named = dict(self.module.named_parameters())
         self._trained = trained = [tensor["name"] for tensor in layout["parameters"]]
         self.parameters = [self._named[name] for name in trained]
-        self.guard = WriteGuard(dict(zip(trained, self.parameters, strict=True)), self.behaviour >= since.TRACKED_STATE)
+        self.guard = WriteGuard(dict(zip(trained, self.parameters, strict=True)))
         self._frozen = {name: each for name, each in self._named.items() if name not in trained}
         for name in self._frozen:
             self._named[name].requires_grad_(False)
@@ -71,7 +70,7 @@ class Network:
             if name in persistent and name not in changing
         }
         self._exchanged = {*trained, *changing}
-        self._checksums = state.checksums(self.module, self._exchanged) if self.behaviour >= since.TRACKED_STATE else {}
+        self._checksums = state.checksums(self.module, self._exchanged)
         self._bound: Flat | None = None
         self._loaded = Flat(torch.empty(0))
         self._evaluating = definition.adapter.evaluating(self.module)
@@ -136,19 +135,15 @@ class Network:
     def load(self, parameters: Flat, buffers: Flat, training: bool) -> None:
         self.bind(parameters)
         self._loaded = buffers
-        self._copy_buffers()
+        self.reset_buffers()
         if self.module.training != training:
             self._train(training)
 
-    def _copy_buffers(self) -> None:
+    def reset_buffers(self) -> None:
+        """Undoes what a pass has changed, so that every minibatch meets the module that is delivered."""
         for place, view in zip(self._buffers, _views(self._loaded, self._buffer_shapes), strict=True):
             buffer = getattr(*place).detach()
             buffer.copy_(view if buffer.is_floating_point() else view.round())
-
-    def reset_buffers(self) -> None:
-        """Undoes what an evaluation has changed, so that every minibatch meets the module that is delivered."""
-        if self.behaviour >= since.TRACKED_STATE:
-            self._copy_buffers()
 
     @torch.no_grad()
     def settled(self, parameters: Flat, buffers: Flat, sample: pa.RecordBatch) -> Flat:
@@ -175,13 +170,12 @@ class Network:
         """Rejects changes of trained parameters inside the block, and of anything constant up to its end."""
         with self.guard.fully():
             yield
-        if self.behaviour >= since.TRACKED_STATE:
-            for name in state.differing(self._checksums, state.checksums(self.module, self._exchanged)):
-                raise RejectedError(
-                    f"tensor {name}",
-                    "changed during training, but not by the loss of the first steps",
-                    "the loss to change it from the first step on, or nothing to change it",
-                )
+        for name in state.differing(self._checksums, state.checksums(self.module, self._exchanged)):
+            raise RejectedError(
+                f"tensor {name}",
+                "changed during training, but not by the loss of the first steps",
+                "the loss to change it from the first step on, or nothing to change it",
+            )
 
     def gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> float:
         """Returns the loss, writes its gradient, and moves the buffers on."""
@@ -197,7 +191,7 @@ class Network:
 
     def _gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> Tensor:
         # The new gradient needs their memory, and a norm in single precision depends on how it is cut.
-        if isinstance(gradient, Unjoined) and (gradient.parts or self.behaviour >= since.QUICK_SUMS):
+        if isinstance(gradient, Unjoined):
             gradient.forget()
         self.load(parameters, buffers, training=True)
         backward = self._scaled_backward if self.scales_loss else self.backward
@@ -223,7 +217,7 @@ class Network:
         self.module.zero_grad()
         if self.embeddings:
             self.embeddings.forget()
-        self._copy_buffers()
+        self.reset_buffers()
         rows._micro_batches = [part._fresh() for part in self._micro_batches(rows)]
 
     def _collect(self, rows: Rows, parameters: Flat, buffers: Flat, gradient: Flat) -> None:
@@ -234,7 +228,7 @@ class Network:
                     raise changed_parameter(name)
                 parameter.data = view
         for name, parameter in self._frozen.items():
-            if parameter.grad is not None and self.behaviour >= since.TRACKED_STATE:
+            if parameter.grad is not None:
                 raise RejectedError(
                     f"parameter {name}",
                     f"unfrozen at step {rows.step}",

@@ -14,7 +14,7 @@ from torch import Tensor
 from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 from torch.optim.optimizer import _global_optimizer_post_hooks, _global_optimizer_pre_hooks
 
-from quorumsgd.torch import plateau, since
+from quorumsgd.torch import migration, plateau
 from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.epochs import epoch_of
 from quorumsgd.torch.files import VectorFile
@@ -164,7 +164,7 @@ class Stepper:
         network.bind(position)
         if not any(self._rates) and rate != self.first_rate:
             raise RejectedError("learning rate", rate, f"no learning-rate settings, because {self.name} has no rate")
-        own = [_rate(group) for group in groups] if network.behaviour >= since.OWN_RATES else self._rates
+        own = [_rate(group) for group in groups]
         reference = own[self._first] if self._scheduler else self.first_rate
         scale = rate / reference if reference else 1
         rated = [(group, each) for group, each in zip(groups, own, strict=True) if each]
@@ -188,7 +188,7 @@ class Stepper:
         for group, each in rated:
             if group["lr"] == each * scale:
                 group["lr"] = each
-            elif scale > 1 and network.behaviour >= since.STEERED_RATES:
+            elif scale > 1:
                 group["lr"] /= scale
         self._advance(self._steps + 1)
 
@@ -211,6 +211,7 @@ class Stepper:
         """
         parts: list[Tensor] = []
         state = self._optimizer.state_dict() | ({"scheduled_steps": self._steps} if self._scheduler else {})
+        state[migration.OWN_RATES] = True
         if self._momentum:
             state["common_momentum"] = self._momentum.starts, self._momentum.rate_sums
         text = json.dumps(_describe(state, parts), separators=(",", ":")).encode()
@@ -236,6 +237,7 @@ class Stepper:
         # The host of a GPU may have no room for the moments. Counters of steps stay there.
         home = self._network.device if self.is_plain else _CPU
         restored = _restore(description, lambda length: take(length, home if length > _COUNTER_BYTES else _CPU))
+        restored = migration.optimizer_state(restored, self._optimizer, self._rates)
         if "common_momentum" in restored:
             self._momentum = CommonMomentum(*restored.pop("common_momentum"))
         if (steps := restored.pop("scheduled_steps", self._steps)) != self._steps:
@@ -243,8 +245,7 @@ class Stepper:
             with warnings.catch_warnings():
                 warnings.simplefilter("ignore")
                 self._advance(steps)
-        is_in_place = self._network.behaviour >= since.INNER_OPTIMIZERS and not self.is_plain
-        with loading_in_place() if is_in_place else nullcontext():
+        with nullcontext() if self.is_plain else loading_in_place():
             self._optimizer.load_state_dict(restored)
 
 

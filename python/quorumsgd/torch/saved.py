@@ -10,14 +10,12 @@ import numpy as np
 import torch
 
 from quorumsgd.errors import InvalidInputError
-from quorumsgd.torch import live_classes, since
+from quorumsgd.torch import live_classes, migration
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.layout import Layout
-from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.usable import Files, files_in, locate
 
-_VERSIONS = (1, 2, 3)
 _WEIGHTS = "model.safetensors"
 
 
@@ -33,8 +31,7 @@ def load_module(run: str | os.PathLike[str], *, unfinished: bool = False) -> tor
 def restore(files: Files) -> torch.nn.Module:
     """Does the same with the run's files."""
     module = restore_definition(files).module
-    behaviour = files.json("python.json")["layout"].get("behaviour", 1)
-    return _uncompiled(module) if behaviour >= since.UNCOMPILED_MODULES else module
+    return module if description(files)["layout"].get("keepsCompiled") else _uncompiled(module)
 
 
 def save_pretrained(files: Files, path: str | os.PathLike[str], *, merge: bool) -> None:
@@ -53,20 +50,22 @@ def _uncompiled(module: torch.nn.Module) -> torch.nn.Module:
     return module
 
 
+def description(files: Files) -> dict[str, Any]:
+    """Returns the content of python.json."""
+    files.read("python.json")
+    return migration.description(files.json("python.json"))
+
+
 def restore_definition(files: Files) -> Definition:
     """Returns the trained module together with its functions."""
-    files.read("python.json")
-    saved = files.json("python.json")
-    if saved["version"] not in _VERSIONS:
-        raise RejectedError("version of python.json", saved["version"], "1, 2 or 3; a later Quorum reads it")
+    saved = description(files)
     code, layout = saved["code"], saved["layout"]
-    run = Run(layout.get("behaviour") or 1, layout.get("shapes"), layout.get("blueprint"))
     content = files.read("model.pkl") if code.endswith(".pkl") else files.read("model.py") if ".py:" in code else b""
     weights = _weights(files, layout)
     generators = random.getstate(), np.random.get_state(), torch.get_rng_state()
     try:
         with live_classes.restored():
-            definition = Definition.build(code, content, saved["arguments"], layout["seed"], run)
+            definition = Definition.build(code, content, saved["arguments"], layout["seed"], Run.of(layout))
     finally:
         random.setstate(generators[0])
         np.random.set_state(generators[1])

@@ -14,7 +14,7 @@ import torch
 from quorumsgd.torch import predictions
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
-from quorumsgd.torch.saved import restore_definition
+from quorumsgd.torch.saved import description, restore_definition
 from quorumsgd.torch.trial import joined
 from quorumsgd.torch.vectors import Flat
 from quorumsgd.usable import files_in, locate
@@ -25,7 +25,7 @@ class Model:
 
     def __init__(self, path: str) -> None:
         files = files_in(locate(Path(path).parent))
-        definition, saved = restore_definition(files), files.json("python.json")
+        definition, saved = restore_definition(files), description(files)
         layout = saved["layout"]
         self._network = Network(definition, layout, torch.device("cpu"))
         parameters, buffers = (Flat(joined(definition.module, layout[kind])) for kind in ("parameters", "buffers"))

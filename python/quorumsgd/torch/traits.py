@@ -9,7 +9,6 @@ import torch
 from torch import Tensor
 from torch.optim import Optimizer
 
-from quorumsgd.torch import since
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.nested_optimizers import members
@@ -26,9 +25,9 @@ _STEPS = 6
 def of(network: Network, position: Position) -> dict[str, Any]:
     """Steps fresh optimisers on made-up gradients. The position must be reset afterwards."""
     traits: dict[str, Any] = {"adaptive": True, "projects": False, "copies": [], "detached": False}
-    if network.definition.optimizer is None or network.behaviour < since.OPTIMIZER_TRAITS:
+    if network.definition.optimizer is None:
         return traits
-    if network.behaviour >= since.KNOWN_TRAITS and is_plain(create(network.definition)):
+    if is_plain(create(network.definition)):
         return traits | {"adaptive": not isinstance(create(network.definition), torch.optim.SGD)}
     try:
         _Probe(network, position).find(traits)

@@ -96,8 +96,6 @@ class Vectors:
         self._block = 1 << (16 if device.type == "cpu" else 24)
         # Whether sums of squares are tried in single precision first, which halves their time on a CPU.
         self.sums_quickly = False
-        # Whether a norm joins tiny parts, and a gradient's copy is cut as it is, so that prefetching changes no norm.
-        self.sums_by_parts = False
 
     def flat(self, x: Operand) -> Flat:
         if isinstance(x, VectorFile):
@@ -127,7 +125,8 @@ class Vectors:
             x.read(self.values(y))
             return
         source, target = self.flat(x), self._held[y]
-        if self.sums_by_parts and source.parts and target.parts is not None:
+        # The copy of a gradient is cut as it is, so that prefetching changes no norm.
+        if source.parts and target.parts is not None:
             target.parts, target.squares = list(map(_aligned_copy, source.parts)), source.squares
         else:
             target.values.copy_(source.values)
@@ -178,7 +177,7 @@ class Vectors:
         if isinstance(x, int) and x == y and (parts := self._held[y].parts):
             known = self._held[y].squares
             others = [part for index, part in enumerate(parts) if index not in known] if known else parts
-            others = _with_tiny_joined(others) if self.sums_by_parts else others
+            others = _with_tiny_joined(others)
             return self._quick_squares(_short_blocks(others), sum(known.values())) or self._squares(parts)
         return self.dot_on_device(self.values(y), self.values(x)).item()
 

@@ -8,7 +8,6 @@ from typing import Any, NamedTuple
 import torch
 from torch import Tensor, nn
 
-from quorumsgd.torch import since
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -18,13 +17,22 @@ _PRECISIONS = {"float32": None, "bfloat16": torch.bfloat16, "float16": torch.flo
 class Run(NamedTuple):
     """What is known of the run for which a model is built. Its fields are those of Layout.java."""
 
-    behaviour: int = since.LATEST
     shapes: Mapping[str, Sequence[int]] | None = None
     # Only for a module whose trained values follow.
     blueprint: str | None = None
+    skips_recognition: bool = False
+    zero_batch_index: bool = False
+    ignores_sft_arguments: bool = False
+    plain_texts: bool = False
+
+    @staticmethod
+    def of(layout: Mapping[str, Any]) -> "Run":
+        """Takes a layout, or the part of it that is known before a trial."""
+        flags = "skipsRecognition", "zeroBatchIndex", "ignoresSftArguments", "plainTexts"
+        return Run(layout.get("shapes"), layout.get("blueprint"), *(bool(layout.get(name)) for name in flags))
 
 
-# Set while the user's code is loaded, so that the adapters of an earlier run act as they did then.
+# Set while the user's code is loaded, so that an adapter knows its run.
 BUILDING: ContextVar[Run | None] = ContextVar("building", default=None)
 
 

@@ -8,7 +8,7 @@ import pyarrow as pa
 import torch
 
 from quorumsgd._keys import LARGE
-from quorumsgd.torch import determinism, requirements, since, trial
+from quorumsgd.torch import determinism, requirements, trial
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.embeddings import Embeddings
@@ -46,7 +46,7 @@ class Building:
 
     def build(self, reference: str, content: bytes, arguments: list[str], seed: int, run: dict[str, Any]) -> None:
         """Names the model. One that has been built ahead is kept."""
-        given = reference, content, arguments, seed, Run(**run)
+        given = reference, content, arguments, seed, Run.of(run)
         if self._build is None or self._build.args != given:
             self._forget()
         self._build = partial(Definition.build, *given)
@@ -58,9 +58,7 @@ class Building:
     def is_worth_keeping(self) -> bool:
         """Returns whether this worker should go on as an agent, which saves a large model's imports."""
         # Preparing processes would inherit the files and threads that `prepare` has opened in the trial.
-        is_allowed = "network" not in vars(self) or (
-            self.network.behaviour >= since.LEAN_LARGE_MODELS and not self.network.preparer
-        )
+        is_allowed = "network" not in vars(self) or not self.network.preparer
         return is_allowed and sum(each.numel() for each in self.definition.module.parameters()) >= LARGE
 
     def build_ahead(self) -> None:
@@ -93,12 +91,10 @@ class Building:
         assert self._build is not None
         return vars(self).pop("definition", None) or self._build()
 
-    def trial(
-        self, sample: bytes, batch_size: int, label: str, shapes: dict[str, list[int]], behaviour: int
-    ) -> Findings:
+    def trial(self, sample: bytes, batch_size: int, label: str, shapes: dict[str, list[int]]) -> Findings:
         rows, device = Table().add(sample), self._vectors.device
         self.network, findings = on_device.run(
-            lambda build: trial.run(build, device, rows, batch_size, label, shapes, behaviour, self.processes),
+            lambda build: trial.run(build, device, rows, batch_size, label, shapes, self.processes),
             lambda: self._tried(self._unused_definition()),
             device,
             batch_size,
@@ -118,11 +114,8 @@ class Building:
     def adopt(self, layout: Layout) -> None:
         require_layout(self.definition.module, layout)
         self.network = network = Network(self.definition, layout, self._vectors.device, self.processes)
-        is_large = sum(each.numel() for each in network.parameters) >= LARGE
-        is_quick = network.behaviour >= (since.LEAN_LARGE_MODELS if is_large else since.QUICK_SUMS)
-        self._vectors.sums_quickly = is_quick and network.device.type == "cpu"
-        self._vectors.sums_by_parts = network.behaviour >= since.QUICK_SUMS
-        if network.behaviour >= since.LOOKED_UP_ROWS and network.device.type == "cpu" and not network.scales_loss:
+        self._vectors.sums_quickly = network.device.type == "cpu"
+        if network.device.type == "cpu" and not network.scales_loss:
             network.embeddings = Embeddings.of(network.module, network.parameters)
         if network.preparer:
             network.preparer.fork()

@@ -1,6 +1,6 @@
 """What a worker keeps over the steps of a round: its sums, and the time of its exchange."""
 
-from quorumsgd.torch import determinism, since
+from quorumsgd.torch import determinism
 from quorumsgd.torch.clock import ExchangeClock
 from quorumsgd.torch.notes import NONDETERMINISTIC
 from quorumsgd.torch.service.building import Building
@@ -25,7 +25,7 @@ class Rounds:
         network = self._building.network
         if network.guard.is_small:  # A large model's turn comes with `end_round`.
             network.guard.check_next_step_fully()
-        if network.device.type == "cpu" or network.behaviour < since.UNREAD_STEPS:
+        if network.device.type == "cpu":
             self.sums = Sums(self._vectors, network)
         else:
             self.sums = DeviceSums(self._vectors, network, self._building.tables["training"])

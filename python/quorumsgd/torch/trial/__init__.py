@@ -20,7 +20,6 @@ from quorumsgd.torch import (
     loss_scale,
     optimizer,
     predictions,
-    since,
     state,
     traits,
 )
@@ -56,7 +55,6 @@ def run(
     batch_size: int,
     label: str,
     shapes: dict[str, list[int]] | None = None,
-    behaviour: int = 2,
     processes: int = 0,
 ) -> tuple[Network, Findings]:
     """Returns the network, with its initial values, and the findings."""
@@ -64,7 +62,7 @@ def run(
     batches = [sample.take([(first + row % half) % len(sample) for row in range(batch_size)]) for first in (0, half)]
     first = build()
     inherited_bytes = memory.inherited_bytes(device)
-    layout, reference, failed_guess = _first_module(first, device, batches, behaviour, shapes or {})
+    layout, reference, failed_guess = _first_module(first, device, batches, shapes or {})
     del first
     gc.collect()  # Two modules may not fit on the device.
 
@@ -76,8 +74,7 @@ def run(
         definition = replace(definition, predict=None)
     network = Network(definition, layout, device)
     module = network.module
-    tracks_state = behaviour >= since.TRACKED_STATE
-    unsaved = state.unsaved(module) if tracks_state else {}
+    unsaved = state.unsaved(module)
     position, buffers = Position(network), Flat(joined(module, layout["buffers"]).to(device))
     gradient = zeros(len(position.values), device)
     expected = _outputs(network, batches[1], position, buffers)
@@ -88,11 +85,7 @@ def run(
         rest = _gradient(network, network.minibatch(batches[0]), position, reference.buffers, gradient)
         row_seconds = (time.perf_counter() - began) / batch_size
         reproducible &= _digests(network, gradient, rest) == reference.result
-    if (
-        definition.optimizer
-        and behaviour >= since.OWN_RATES
-        and not getattr(definition.optimizer, "builds_scheduler", False)
-    ):
+    if definition.optimizer and not getattr(definition.optimizer, "builds_scheduler", False):
         optimizer.require_no_hidden_scheduler(definition)
     stepper = optimizer.Stepper(network, 1000) if definition.optimizer else None
     of_optimizer = []
@@ -100,24 +93,20 @@ def run(
         trained = [each["name"] for each in layout["parameters"]]
         before = state.checksums(module, trained)
         stepper.step(position.reset().perturb(1), gradient, stepper.first_rate)
-        for name in state.differing(before, state.checksums(module, trained)) if tracks_state else ():
+        for name in state.differing(before, state.checksums(module, trained)):
             raise RejectedError(f"tensor {name}", "changed by the optimiser's step", "the loss to update it")
         if not stepper.is_plain:
             stepper.load(VectorFile.of(*stepper.parts()))
             of_optimizer = wrappers.warnings(network, stepper, position, gradient)
-    if tracks_state:
-        position.reset(reference.start).perturb(2)
-        _gradient(network, network.minibatch(batches[1], 2), position, reference.buffers, gradient)
-        changed = state.differing(unsaved, state.unsaved(module))
-        reproducible &= not changed or state.same_bits(
-            expected, _outputs(network, batches[1], position.reset(), buffers)
-        )
+    position.reset(reference.start).perturb(2)
+    _gradient(network, network.minibatch(batches[1], 2), position, reference.buffers, gradient)
+    changed = state.differing(unsaved, state.unsaved(module))
+    reproducible &= not changed or state.same_bits(expected, _outputs(network, batches[1], position.reset(), buffers))
     of_loss = fingerprint.of_loss(network, sample, batch_size, label, position, reference.buffers, gradient)
     del gradient
     network.load(position.reset(), buffers, training=False)
     labels.describe_predictions(network, batches[0], label, layout)
-    if behaviour >= since.BLUEPRINTS:
-        layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
+    layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
     if definition.adapter.has_columns(definition.predict):
         layout["derivedColumns"] = list(definition.adapter.derived_columns)
     evaluation.sums(network, sample, batch_size, 0, parts := Notes())
@@ -153,7 +142,7 @@ def run(
         "rowSeconds": row_seconds,
         "predicts": definition.predict is not None,
         "reproducible": reproducible,
-        "unsaved": state.differing(unsaved, state.unsaved(module)) if tracks_state else [],
+        "unsaved": state.differing(unsaved, state.unsaved(module)),
         "schedulerInterval": (definition.scheduler_interval or "step") if definition.scheduler else None,
         "hasMetrics": has_metrics,
         "prepares": definition.prepare is not None,
@@ -186,8 +175,6 @@ def _computes_in_float16(network: Network, batch: pa.RecordBatch, position: Flat
 @torch.no_grad()
 def _outputs(network: Network, batch: pa.RecordBatch, start: Flat, buffers: Flat) -> Tensor:
     """Returns the loss and the predictions in evaluation mode, as one vector."""
-    if network.behaviour < since.TRACKED_STATE:
-        return torch.empty(0)
     network.load(start, buffers, training=False)
     seed_all(0, network.device)
     rows = network.rows(batch.slice(0, network.definition.at_once(batch.num_rows)))
@@ -202,16 +189,11 @@ class _Reference(NamedTuple):
 
 
 def _first_module(
-    definition: Definition,
-    device: torch.device,
-    batches: list[pa.RecordBatch],
-    behaviour: int,
-    shapes: dict[str, list[int]],
+    definition: Definition, device: torch.device, batches: list[pa.RecordBatch], shapes: dict[str, list[int]]
 ) -> tuple[Layout, _Reference, str | None]:
     """Returns the layout of a module, its initial values and its result for a minibatch, and why it cannot predict."""
     module = definition.module
     layout: Layout = {
-        "behaviour": behaviour,
         "shapes": shapes,
         "seed": definition.seed,
         "parameters": exchanged.trained(definition),
@@ -224,9 +206,7 @@ def _first_module(
     position = Position(network)
     layout["buffers"], layout["directions"] = exchanged.changing(network, batches, position)
     buffers = joined(module, layout["buffers"])
-    if layout["behaviour"] >= since.LOSS_SCALING and _computes_in_float16(
-        Network(definition, layout, device), batches[0], position, buffers
-    ):
+    if _computes_in_float16(Network(definition, layout, device), batches[0], position, buffers):
         layout["scalesLoss"] = True
     layout["frozenSha256"] = frozen_sha256(module, [each["name"] for each in layout["parameters"] + layout["buffers"]])
     network, gradient = Network(definition, layout, device), zeros(len(position.values), device)

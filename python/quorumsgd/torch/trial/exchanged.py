@@ -7,11 +7,7 @@ import pyarrow as pa
 import torch
 from torch import Tensor
 
-from quorumsgd.torch import (
-    optimizer,
-    since,
-    state,
-)
+from quorumsgd.torch import optimizer, state
 from quorumsgd.torch.definition import Definition, tensors
 from quorumsgd.torch.files import TensorFile
 from quorumsgd.torch.guard import changed_parameter
@@ -55,22 +51,22 @@ def changing(
     network: Network, batches: list[pa.RecordBatch], position: Position
 ) -> tuple[list[Described], list[Direction]]:
     """Describes the tensors that are part of an agent's state. Masks, tables and caches stay out of the exchange."""
-    module, later = network.module, network.behaviour >= since.TRACKED_STATE
+    module = network.module
     copies = {name: buffer.clone() for name, buffer in module.named_buffers() if not buffer.is_sparse}
     ids = {id(each) for each in network.parameters}
-    frozen = {name: each for name, each in module.named_parameters() if id(each) not in ids and later}
+    frozen = {name: each for name, each in module.named_parameters() if id(each) not in ids}
     frozen = {name: each for name, each in frozen.items() if each.is_floating_point()}
     # The frozen part of a large model may fill the memory, so it is copied to a file.
     in_file = TensorFile({name: each for name, each in frozen.items() if _is_dense(each)})
     copies |= {name: each.detach().to("cpu", copy=True) for name, each in frozen.items() if name not in in_file}
     before: Mapping[str, Tensor] = ChainMap(in_file, copies)  # type: ignore[arg-type]
-    for step in range(_WATCHED_STEPS if later else 1):
+    for step in range(_WATCHED_STEPS):
         _watch(network, batches[step % 2], position, step)
     found = tensors(module)
     directions: list[Direction] = [
         {"name": name, "axes": axes}
         for name, initial in before.items()
-        if later and name in found and (axes := state.unit_axes(initial, found[name].to(initial.device)))
+        if name in found and (axes := state.unit_axes(initial, found[name].to(initial.device)))
     ]
     described = _described(module, before)
 

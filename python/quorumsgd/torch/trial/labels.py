@@ -8,9 +8,6 @@ import torch
 from torch import Tensor
 from torch.overrides import TorchFunctionMode
 
-from quorumsgd.torch import (
-    since,
-)
 from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
@@ -42,11 +39,9 @@ def describe_predictions(network: Network, batch: pa.RecordBatch, label: str, la
         and scores.ndim == 2
         and isinstance(classes, Tensor)
         and classes.shape == scores.shape[:1]
-        and (
-            classes.dtype == torch.int64 or (network.behaviour >= since.CAST_LABELS and targets.are_cast_from(classes))
-        )
+        and (classes.dtype == torch.int64 or targets.are_cast_from(classes))
         and scores.shape[1] > max([1, *(each for each in classes.nan_to_num().tolist() if each != targets.ignored)])
-        and (network.behaviour < since.KNOWN_LABELS or not targets.recode(classes.nan_to_num()))
+        and not targets.recode(classes.nan_to_num())
     )
     layout["inputs"], layout["ignoredLabel"] = sorted(inputs), targets.ignored
     layout["label"] = label if classifies else None

@@ -7,7 +7,6 @@ from typing import Any
 from torch.optim import Optimizer
 from torch.optim.optimizer import register_optimizer_step_pre_hook
 
-from quorumsgd.torch import since
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.nested_optimizers import members
 from quorumsgd.torch.network import Network
@@ -33,10 +32,9 @@ def warnings(network: Network, stepper: Stepper, position: Position, gradient: F
     for (name, rates, count), (_, halved, repeated) in zip(*steps, strict=False):
         if rates == halved and any(rates):
             problem = f"{name} inside {stepper.name} does not follow the rates of its param_groups"
-            if network.behaviour >= since.INNER_OPTIMIZERS and network.definition.scheduler:
+            if network.definition.scheduler:
                 raise RejectedError("optimizer", problem, f"it to share them for the scheduler, or to {_REMEDY}")
-            cause = "" if network.behaviour >= since.INNER_OPTIMIZERS else f" with behaviour {network.behaviour}"
-            found.append(f"The optimiser {problem}{cause}, so no learning-rate schedule reaches it")
+            found.append(f"The optimiser {problem}, so no learning-rate schedule reaches it")
         if count != repeated:
             found.append(
                 f"The state_dict of {stepper.name} leaves out the {name} inside it, so a fault or a resume changes the"

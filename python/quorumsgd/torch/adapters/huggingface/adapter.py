@@ -12,7 +12,6 @@ import torch
 from torch import Tensor, nn
 from torch.utils.checkpoint import checkpoint
 
-from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, current_run
 from quorumsgd.torch.adapters.huggingface import (
     arguments,
@@ -92,7 +91,7 @@ def from_transformers(
         collator,
         options,
         arguments.of(args, tokenizer),
-        _training_keywords(others, known) if others and current_run().behaviour >= since.TRANSFORMERS_TRAINER else {},
+        _training_keywords(others, known) if others and not current_run().skips_recognition else {},
         stated,
     )
     functions = ("model", "prepare", "loss", "predict", "optimizer", "scheduler")
@@ -155,11 +154,8 @@ class HuggingFaceAdapter(Adapter):
         stated: dict[str, Any],
     ) -> None:
         super().__init__(model, processor, inputs, labels, collator, options, args, keywords, stated)
-        self._is_released = self.run.behaviour < since.TRANSFORMERS_TRAINER
-        # Until behaviour 5, the tokenizer got the training arguments and ignored them, and AdamW was always fused.
-        given = {"optim": "adamw_torch_fused"} if self._is_released else args | keywords
-        self._is_sft = self.run.behaviour >= since.SFT_TRAINER
-        if not self._is_sft:
+        given = {} if self.run.skips_recognition else args | keywords
+        if self.run.ignores_sft_arguments:
             ignored = {*arguments.OF_SFT, *arguments.OF_TOKENIZER, "chat_template"}
             given = {name: value for name, value in given.items() if name not in ignored}
         self._args = arguments.Arguments(given | stated)
@@ -168,11 +164,11 @@ class HuggingFaceAdapter(Adapter):
         processor = _configured(processor, self._args, options)
         self._source = Source(processor, inputs, labels, collator, options, self.run, self._args)
         self._precision = "bfloat16" if self._args.bf16 else "float16" if self._args.fp16 else "float32"
-        self.label = labels[0] if labels and not self._is_released else None
+        self.label = labels[0] if labels else None
         self._refusal: RejectedError | None = None
         if self._args.gradient_accumulation_steps > 1:
             self.micro_batch_size = self._args.per_device_train_batch_size
-        self.evaluates_whole = self._is_sft
+        self.evaluates_whole = not self.run.ignores_sft_arguments
 
     def adopt(self, module: nn.Module) -> None:
         head = recognition.head_of(module, self._source)
@@ -186,10 +182,8 @@ class HuggingFaceAdapter(Adapter):
             head.config.problem_type = (
                 "regression"  # The model would decide so, but the one that is saved sees no label.
             )
-        if self._is_released:
+        if self.run.skips_recognition:
             self._task = AsGiven(self._source, config)
-            if recognition.is_masked(head) and not self._source.labels and not self._source.collator:
-                self.warnings = ["With behaviour 5, no token is masked, so the model learns to copy its input"]
             return
         try:
             self._task = recognition.task_of(head, self._source)(self._source, config)
@@ -206,8 +200,7 @@ class HuggingFaceAdapter(Adapter):
             generation.configure(head, self._args.generation(), self._task.positions)
         if config is not None:
             checkpoints.align_special_tokens(head, self._source.processor, self._task.text_config)
-        if self._is_sft:
-            checkpoints.train_without_cache(head)
+        checkpoints.train_without_cache(head)
         self._task.adopt(module, head)
         if self._args.gradient_checkpointing:
             self._args.enable_checkpointing(head)
@@ -222,10 +215,8 @@ class HuggingFaceAdapter(Adapter):
         return task
 
     def settings(self, module: nn.Module) -> dict[str, Any]:
-        if self._is_released:
-            return super().settings(module)
         trained = sum(each.numel() for each in module.parameters() if each.requires_grad)
-        return {**self._args.settings(self.run.behaviour), "fineTuned": trained}
+        return {**self._args.settings(), "fineTuned": trained}
 
     def prepare(self, rows: Rows) -> dict[str, Any]:
         return self._task.batch(rows)
@@ -276,7 +267,7 @@ class HuggingFaceAdapter(Adapter):
         )
 
     def _mean_loss(self, module: Any, rows: Rows, tokens: dict[str, Any]) -> Any:
-        is_waited_for = self._is_sft and rows.device.type == "cuda"
+        is_waited_for = rows.device.type == "cuda"
         told = masks.known(tokens, is_padded=rows.get("is_padded", True)) if is_waited_for else nullcontext()
         with self._computing(module, rows), told:
             outputs = module(**tokens, **self._task.forward_options)
@@ -290,7 +281,7 @@ class HuggingFaceAdapter(Adapter):
     def _computing(self, module: Any, rows: Rows) -> Any:
         if isinstance(rows, Rows) and rows.device.type == "cuda":  # A user may call predict with a dict.
             experts.allow_any_alignment(module)
-            if self._is_sft and self._args.tf32 is not None:  # also for the backward pass
+            if self._args.tf32 is not None:  # also for the backward pass
                 torch.backends.cuda.matmul.allow_tf32 = torch.backends.cudnn.allow_tf32 = bool(self._args.tf32)
         return autocast(self._precision, rows)
 

@@ -13,7 +13,6 @@ from typing import Any
 import torch
 from torch import nn
 
-from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import current_run
 from quorumsgd.torch.rejection import RejectedError
 
@@ -152,7 +151,7 @@ def honoured(given: Mapping[str, Any]) -> dict[str, Any]:
         if name not in HONOURED and not _HARMLESS.fullmatch(name) and not is_off:
             advice = _ADVICE.get(name, "Quorum does not support it")
             raise RejectedError(f"training argument {name}", value, f"its default; {advice}")
-    if current_run().behaviour >= since.SFT_TRAINER:
+    if not current_run().ignores_sft_arguments:
         _require_same_batches(plain.get("accelerator_config") or {})
     for name, choices in _CHOICES.items():
         if plain.get(name) not in (None, *choices) and (name != "packing_strategy" or plain.get("packing", True)):
@@ -195,8 +194,8 @@ class Arguments(SimpleNamespace):
             if getattr(self, name):
                 raise RejectedError(f"training argument {name}", True, "False, except for a causal language model")
 
-    def settings(self, behaviour: int) -> dict[str, dict[str, Any]]:
-        accumulates = self.gradient_accumulation_steps > 1 and behaviour >= since.SFT_TRAINER
+    def settings(self) -> dict[str, dict[str, Any]]:
+        accumulates = self.gradient_accumulation_steps > 1
         evaluated = max(HONOURED["per_device_train_batch_size"], self.per_device_train_batch_size)
         values = {
             "batch-size": self.per_device_train_batch_size * self.gradient_accumulation_steps,

@@ -1,10 +1,9 @@
-"""The task of a model or a tokenizer that is not recognised, and of every model until behaviour 5."""
+"""The task of a model or a tokenizer that is not recognised."""
 
 from typing import Any
 
 from torch import Tensor, nn
 
-from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import NoPredictionError
 from quorumsgd.torch.adapters.huggingface import reading
 from quorumsgd.torch.adapters.huggingface.task import Source, Task
@@ -40,7 +39,6 @@ class AsGiven(Task):
         labels: Tensor = rows[name]
         if isinstance(labels, list) or labels.ndim > 1 or getattr(self.config, "num_labels", 1) < 2:
             return labels
-        if self.source.run.behaviour >= since.TRANSFORMERS_TRAINER:
-            for each in reading.values(rows, name):
-                reading.Classes(self.config).number(each, name)
+        for each in reading.values(rows, name):
+            reading.Classes(self.config).number(each, name)
         return labels.long()  # StringIndexer gives class numbers as doubles.

@@ -32,17 +32,14 @@ class CausalLanguage(Continuation):
         self._pads_fully = self.options.get("padding") == "max_length" and not self._packs
         self._splits_all = bool(self._args.packing) and self._args.packing_strategy == "bfd_split"
         is_cut = source.options.keys() & {"max_length", "truncation"} or self._pads_fully or self._args.truncation_mode
-        self._splits_texts = self._splits_all or not (is_cut or self.is_released)
+        self._splits_texts = self._splits_all or not (is_cut or self.is_plain)
 
     def adopt(self, module: Any, head: Any) -> None:
         self.forward_options = experts.balance(head, self._args.router_aux_loss_coef)
-        if packing.is_packing(self._collator) and not packing.separates_rows(module, head.config):
-            if self.is_released:
-                self.warn("With behaviour 6, the rows that the collator packs attend to each other")
-            else:
-                self._collator = None
-        if self.is_released:
+        if self.is_plain:
             return
+        if packing.is_packing(self._collator) and not packing.separates_rows(module, head.config):
+            self._collator = None
         if getattr(self._collator, "__name__", type(self._collator).__name__) in _STACKING:
             self._collator = None
         # The loss that balances experts would count the padding of packed sequences.
@@ -70,9 +67,10 @@ class CausalLanguage(Continuation):
             self.warn("The columns input_ids and labels are not learnt. For that, pass text='input_ids'")
         if column is None and isinstance(texts[0], list) and (masks := self._mask_columns(rows)):
             return [self._masked(rows, row, masks, each) for row, each in enumerate(texts) if isinstance(each, list)]
+        if column is None and self.is_plain and isinstance(texts[0], tuple):
+            return list(map(self._self_labelled, self.inputs(rows)))
         if column is None:
-            is_as_released = self.is_released and isinstance(texts[0], tuple)
-            return self._unended(rows) if is_as_released else list(map(self._whole, texts))
+            return list(map(self._whole, texts))
         given = reading.values(rows, column)
         if isinstance(texts[0], tuple) and isinstance(given[0], list):
             return self.with_token_labels(self.inputs(rows), given, partial(self.token, column), column)
@@ -96,12 +94,6 @@ class CausalLanguage(Continuation):
         kept = slice(None) if self._splits_texts else self._cut()
         return _example(self.prompt(tokens)[kept], labels[kept] or [IGNORED])
 
-    def _unended(self, rows: Rows) -> list[Example]:
-        examples = self.inputs(rows)
-        if not any(self.tokenizer.eos_token_id in self.padding_ignored(each)[1:] for each in examples):
-            self.warn("With behaviour 6, the texts get no end token, so the model does not learn to stop")
-        return list(map(self._self_labelled, examples))
-
     def _self_labelled(self, example: Example) -> Example:
         """Leaves the labels to a collator that makes them. DataCollatorForSeq2Seq only pads them."""
         is_own = self._collator is not None and not hasattr(self._collator, "label_pad_token_id")
@@ -118,7 +110,7 @@ class CausalLanguage(Continuation):
 
     def _ended(self, tokens: list[int]) -> list[int]:
         end = self.tokenizer.eos_token_id
-        return tokens if end is None or (tokens[-1:] == [end] and not self.is_released) else [*tokens, end]
+        return tokens if end is None or tokens[-1:] == [end] else [*tokens, end]
 
     def _labelled(self, rows: Rows, row: int, column: str, text: Text, label: Any) -> Example:
         if isinstance(text, chat.Conversation):

@@ -7,7 +7,6 @@ from typing import Any
 
 from torch import Tensor
 
-from quorumsgd.torch import since
 from quorumsgd.torch.adapters.huggingface import chat, generation, reading
 from quorumsgd.torch.adapters.huggingface.language import Language
 from quorumsgd.torch.adapters.huggingface.task import ENDLESS, Example, Source
@@ -27,7 +26,7 @@ class Continuation(Language):
 
     def __init__(self, source: Source, config: Any) -> None:
         super().__init__(source, config)
-        self.is_released = source.run.behaviour < since.SFT_TRAINER
+        self.is_plain = source.run.plain_texts
         self.template = chat.Template(self.tokenizer, source.args.chat_template)
 
     def _text_column(self, rows: Rows) -> str:
@@ -37,7 +36,7 @@ class Continuation(Language):
 
     def label_column(self, rows: Rows) -> str | None:
         usual = _USUAL_COLUMNS.get(self._text_column(rows))
-        is_open = list(self.source.labels) == ["label"] and "label" not in rows and not self.is_released
+        is_open = list(self.source.labels) == ["label"] and "label" not in rows and not self.is_plain
         return usual if is_open and usual in rows else super().label_column(rows)
 
     def texts(self, rows: Rows) -> list[Text]:
@@ -84,7 +83,7 @@ class Continuation(Language):
         if isinstance(text, tuple):
             options: dict[str, Any] = {"padding": False, "verbose": False, "truncation": bool(room), "max_length": room}
             start = self.tokenizer.bos_token
-            if start and text[0].startswith(start) and not self.is_released:
+            if start and text[0].startswith(start) and not self.is_plain:
                 options["add_special_tokens"] = False
             tokens = self.encode(*([each] for each in text), **options)[0]["input_ids"]
         elif isinstance(text, list):
@@ -109,7 +108,7 @@ class Continuation(Language):
         room, longest = min(self.limit, positions), min(self.limit, positions - 1)
         wanted = module.generation_config.max_new_tokens or room
         prompts = {row: self.prompt(each, longest) for row, each in enumerate(texts)}
-        long = [] if self.is_released else [row for row, prompt in prompts.items() if len(prompt) == longest]
+        long = [] if self.is_plain else [row for row, prompt in prompts.items() if len(prompt) == longest]
         prompts |= {row: self.prompt(texts[row], room - min(wanted, room // 8)) for row in long}
         answers = self._answers(module, rows, prompts, briefly=briefly)
         # As in training, a prompt gives way to an answer that does not fit, down to half of the room.
@@ -119,7 +118,7 @@ class Continuation(Language):
             for row, prompt in prompts.items()
             if len(prompt) > short and len(prompt) + len(answers[row]) >= (room if row in long else positions)
         }
-        answers |= {} if self.is_released else self._answers(module, rows, cramped, briefly=briefly)
+        answers |= {} if self.is_plain else self._answers(module, rows, cramped, briefly=briefly)
         return [self.decode(module, answers[row], clean_up_tokenization_spaces=True) for row in range(rows.size)]
 
     def _answers(

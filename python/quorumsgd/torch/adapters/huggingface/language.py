@@ -7,7 +7,6 @@ from typing import Any
 import pyarrow as pa
 from torch import nn
 
-from quorumsgd.torch import since
 from quorumsgd.torch.adapters.huggingface import generation, reading
 from quorumsgd.torch.adapters.huggingface.task import Collator, Example, Source, Task
 from quorumsgd.torch.rejection import RejectedError
@@ -33,7 +32,7 @@ class Language(Task):
 
     def decode(self, module: Any, tokens: list[int], **options: Any) -> str:
         """Keeps special tokens that are part of the answer, such as those that the user has added."""
-        if self.source.run.behaviour < since.SFT_TRAINER:
+        if self.source.run.plain_texts:
             return str(self.tokenizer.decode(tokens, skip_special_tokens=True, **options))
         frame = {*self._frame, *generation.end_tokens(module), module.generation_config.forced_bos_token_id}
         return str(self.tokenizer.decode([each for each in tokens if each not in frame], **options))

@@ -33,10 +33,6 @@ def _is(value: Any, *names: str) -> bool:
     return any(name in kind.__name__ for kind in type(value).__mro__ for name in names)
 
 
-def is_masked(head: Any) -> bool:
-    return _is(head, "ForMaskedLM", "WithLMHeadModel")
-
-
 def reads_images(processor: Any) -> bool:
     return _is(processor, "ImageProcessingMixin")
 
@@ -64,7 +60,7 @@ def _known_task(head: Any, source: Source) -> type[Task]:
         shapes = [list((source.run.shapes or {}).get(name, ())) for name in source.labels]
         is_aligned = source.options.get("padding") == "max_length" and shapes == [[length]]
         return AsGiven if is_aligned else classification.TokenClassification
-    if is_masked(head):
+    if _is(head, "ForMaskedLM", "WithLMHeadModel"):
         return language.MaskedLanguage
     if _is(head, "Classification"):
         return classification.TextClassification if has_classes else AsGiven

@@ -9,7 +9,6 @@ from typing import Any
 import torch
 from torch import Tensor, nn
 
-from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.adapters.huggingface import masks, padding, reading
 from quorumsgd.torch.adapters.huggingface.arguments import Arguments
@@ -53,7 +52,7 @@ class Task:
         self.source, self.config, self.tokenizer = source, config, source.processor
         self.options = {"truncation": True} | dict(source.options)
         self.warnings: list[str] = []
-        is_composite = source.run.behaviour >= since.SFT_TRAINER and hasattr(config, "text_config")
+        is_composite = hasattr(config, "text_config") and not source.run.plain_texts
         self.text_config = config.get_text_config() if is_composite else config
         self.positions: int | None = getattr(self.text_config, "max_position_embeddings", None)
         longest = getattr(self.tokenizer, "model_max_length", 0)

@@ -14,7 +14,6 @@ from torch import Tensor, nn
 from torch.optim.lr_scheduler import ReduceLROnPlateau
 from torch.utils._pytree import tree_map
 
-from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, uncompiled
 from quorumsgd.torch.adapters.lightning import memory
 from quorumsgd.torch.adapters.lightning.optimizers import Follower, configured
@@ -126,7 +125,7 @@ class LightningAdapter(Adapter):
 
     def evaluating(self, module: nn.Module) -> list[nn.Module]:
         """A Trainer leaves every part in the mode that it finds."""
-        if self.run.behaviour < since.LIGHTNING_TRAINER or not module.training:
+        if not module.training:
             return super().evaluating(module)
         idle = {name: part for name, part in module.named_modules() if not part.training}
         outer = [name for name in idle if name.rpartition(".")[0] not in idle]
@@ -139,8 +138,6 @@ class LightningAdapter(Adapter):
         return list(idle.values())
 
     def keep_evaluating(self, parts: list[nn.Module]) -> None:
-        if self.run.behaviour < since.LIGHTNING_TRAINER:
-            super().keep_evaluating(parts)
         for part in parts:
             part.training = False  # eval() would also reach a new head inside it.
 
@@ -178,7 +175,7 @@ class LightningAdapter(Adapter):
     def _transferred(self, module: Any, rows: Rows) -> Any:
         batch, own = rows["batch"], self.own_methods(module)
         has_hooks = {"on_before_batch_transfer", "transfer_batch_to_device"} & set(own)
-        if has_hooks and rows.device.type != "cpu" and self.run.behaviour >= since.HOOKS_ON_THE_HOST:
+        if has_hooks and rows.device.type != "cpu":
             batch = rows._on_host("batch")
         if "on_before_batch_transfer" in own:
             batch = self._hook(module, "on_before_batch_transfer", batch, 0)
@@ -224,8 +221,6 @@ class LightningAdapter(Adapter):
 
     def _index(self, rows: Rows) -> int:
         """Returns batch_idx."""
-        if self.run.behaviour < since.LIGHTNING_TRAINER:
-            return rows.step
         epoch_steps = self.length[1]
         return rows.step - first_step(epoch_of(rows.step, epoch_steps), epoch_steps) + rows._index
 
@@ -250,8 +245,7 @@ class LightningAdapter(Adapter):
         of_epoch = {reported(name) for name in self._of_epoch(module, logs, trainer)}
         self.has_metrics |= bool(of_epoch)
         # Lightning ignores what the step returns, which may be an accuracy.
-        bare = result if self.run.behaviour < since.LIGHTNING_TRAINER else None
-        returned = result.get("loss") if isinstance(result, Mapping) else bare
+        returned = result.get("loss") if isinstance(result, Mapping) else None
         is_mean = all(how == "mean" for name, how in logs.reductions.items() if reported(name) == _LOSS)
         loss = parts.pop(_LOSS, returned)
         parts = {name: value for name, value in parts.items() if name not in of_epoch}
@@ -261,8 +255,7 @@ class LightningAdapter(Adapter):
     def _of_epoch(self, module: Any, logs: Logs, trainer: Trainer) -> set[str]:
         """Returns the logged names that `metrics` reports."""
         reads_time = bool(trainer.read & {"current_epoch", "global_step"})
-        knows_time = reads_time and self.run.behaviour >= since.LIGHTNING_TRAINER
-        is_whole = knows_time or self._has_validation_hooks(module)
+        is_whole = reads_time or self._has_validation_hooks(module)
         return {name for name, how in logs.reductions.items() if is_whole or how != "mean"} | logs.objects.keys()
 
     def _begin_validation(self, module: Any) -> None:
@@ -329,7 +322,7 @@ class LightningAdapter(Adapter):
         with attached(module, trainer, Logs()), autocast(self._precision, rows):
             batch = self._transferred(module, rows)
             if "predict_step" in self.own_methods(module):
-                return self._hook(module, "predict_step", batch, self._index(rows))
+                return self._hook(module, "predict_step", batch, 0 if self.run.zero_batch_index else self._index(rows))
             try:
                 return wrapped(batch[0] if isinstance(batch, list | tuple) else batch)
             except (TypeError, AttributeError):

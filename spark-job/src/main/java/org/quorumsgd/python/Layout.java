@@ -33,14 +33,18 @@ import org.quorumsgd.vector.ZeroVector;
  * @param frozenSha256 the hash of all other parameters and buffers, which are neither exchanged nor saved
  * @param label the column whose values are classes, of which {@code predict} gives scores; null if the model is no classifier
  * @param inputs the columns that {@code predict} reads
- * @param behaviour the number of the run's {@link org.quorumsgd.config.Behaviour}; 0 in files that lack it and all that follows
- * @param shapes see {@link org.quorumsgd.arrow.ArrowTable#shapes}
+ * @param shapes see {@link org.quorumsgd.arrow.ArrowTable#shapes}; null if each minibatch decides for itself
  * @param ignoredLabel the {@code ignore_index} of the loss
  * @param directions the buffers that hold unit vectors
  * @param scalesLoss whether the loss is computed in float16
  * @param blueprint lets the model's adapter build it without the files that {@code model()} reads; null if it cannot
  * @param derivedColumns the predicted columns whose names follow that of the column {@code prediction}
  * @param requirements the packages that the model needs beside PyTorch, as pip names them
+ * @param keepsCompiled whether {@code load_module} leaves the wrappers of {@code torch.compile} in place. No trial sets this or the following.
+ * @param skipsRecognition whether a Hugging Face model gets its tokens as given and predicts only logits, whatever its task and its training arguments
+ * @param zeroBatchIndex whether Lightning's {@code predict_step} gets the index 0 for every minibatch
+ * @param ignoresSftArguments whether the arguments that only an {@code SFTConfig} has, and those for accelerate, have no effect
+ * @param plainTexts whether a language model's texts get only the tokenizer's own special tokens and cuts, and its answers lose all special tokens
  */
 public record Layout(
         long seed,
@@ -49,7 +53,6 @@ public record Layout(
         String frozenSha256,
         @Nullable String label,
         List<String> inputs,
-        int behaviour,
         @Nullable Map<String, List<Integer>> shapes,
         @Nullable Long ignoredLabel,
         @Nullable List<Direction> directions,
@@ -60,7 +63,13 @@ public record Layout(
         List<String> derivedColumns,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
-        List<String> requirements)
+        List<String> requirements,
+
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsCompiled,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean skipsRecognition,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean zeroBatchIndex,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ignoresSftArguments,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean plainTexts)
         implements Serializable {
     private static final int PIECE_LENGTH = 1 << 14;
 

@@ -77,9 +77,28 @@ public record PythonCode(String reference, byte[] content, List<String> argument
 
     /** What the code may know of its run, as {@code Run} in {@code adapters/base.py}. See {@link Layout}. */
     record Run(
-            int behaviour,
             @Nullable Map<String, List<Integer>> shapes,
-            @Nullable String blueprint) implements Serializable {}
+            @Nullable String blueprint,
+            boolean skipsRecognition,
+            boolean zeroBatchIndex,
+            boolean ignoresSftArguments,
+            boolean plainTexts)
+            implements Serializable {
+        /** Returns that of a model which is to be trained. */
+        static Run of(Map<String, List<Integer>> shapes) {
+            return new Run(shapes, null, false, false, false, false);
+        }
+
+        static Run of(Layout layout, @Nullable String blueprint) {
+            return new Run(
+                    layout.shapes(),
+                    blueprint,
+                    layout.skipsRecognition(),
+                    layout.zeroBatchIndex(),
+                    layout.ignoresSftArguments(),
+                    layout.plainTexts());
+        }
+    }
 
     /** Returns the modules that take seconds to import, and that loading a pickle would import before any of the user's code runs. */
     Optional<String> libraries() {

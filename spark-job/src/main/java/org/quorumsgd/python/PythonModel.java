@@ -1,6 +1,5 @@
 package org.quorumsgd.python;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,7 +10,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +53,8 @@ public record PythonModel(
     private static final String DESCRIPTION = "python.json";
     static final String WEIGHTS = "model.safetensors";
     private static final String SUMMARY = "summary.json";
-    private static final int VERSION = 3;
 
-    /** The content of {@code python.json}, which {@code saved.py} reads too. Version 1 ends with the versions, and the layout of version 2 with {@code scalesLoss}. */
+    /** The content of {@code python.json}, which {@code saved.py} reads too. */
     record Description(
             int version,
             String code,
@@ -66,8 +63,8 @@ public record PythonModel(
             List<String> columns,
             String predictions,
             Map<String, String> versions,
-            @Nullable List<String> localTimes,
-            byte @Nullable [] schema) {}
+            List<String> localTimes,
+            byte[] schema) {}
 
     /** Lets an agent's worker build the model. It refuses if its versions or its model differ from those of the trial. */
     void open(Worker worker) {
@@ -85,7 +82,7 @@ public record PythonModel(
     }
 
     private void build(Worker worker, @Nullable String blueprint) {
-        code.sendTo(worker, layout.seed(), new PythonCode.Run(layout.behaviour(), layout.shapes(), blueprint));
+        code.sendTo(worker, layout.seed(), PythonCode.Run.of(layout, blueprint));
         worker.send("adopt", layout);
     }
 
@@ -100,7 +97,7 @@ public record PythonModel(
                 (out, parameters, statistics) -> out.write(Messages.JSON
                         .writerWithDefaultPrettyPrinter()
                         .writeValueAsBytes(new Description(
-                                VERSION,
+                                DescriptionMigration.VERSION,
                                 code.reference(),
                                 PythonArguments.masked(code.arguments()),
                                 layout,
@@ -129,12 +126,8 @@ public record PythonModel(
         String path = run.directory().path() + "/" + DESCRIPTION;
         Description saved;
         try (InputStream in = run.directory().open(DESCRIPTION)) {
-            JsonNode json = Messages.JSON.readTree(in);
-            if (json.path("version").asInt() < 1 || json.path("version").asInt() > VERSION) {
-                throw InvalidInputException.of("Invalid version of " + path + ": " + json.path("version")
-                        + " (expected at most " + VERSION + "; a later Quorum reads it)");
-            }
-            saved = Messages.JSON.treeToValue(json, Description.class);
+            saved = Messages.JSON.treeToValue(
+                    DescriptionMigration.migrated(path, Messages.JSON.readTree(in)), Description.class);
         } catch (com.fasterxml.jackson.core.JacksonException | java.io.FileNotFoundException e) {
             throw InvalidInputException.of(
                     "Invalid " + path + ": missing or damaged (expected the file that training wrote)");
@@ -153,8 +146,8 @@ public record PythonModel(
                 saved.columns,
                 saved.predictions.isEmpty() ? new StructType() : StructType.fromDDL(saved.predictions),
                 saved.versions,
-                Objects.requireNonNullElse(saved.localTimes, List.of()),
-                Objects.requireNonNullElse(saved.schema, new byte[0]));
+                saved.localTimes,
+                saved.schema);
     }
 
     static void requireFamily(SavedRun run) {

@@ -169,7 +169,7 @@ public record Trial(
             ModelSize.Admission admission) {
         byte[] sample = table.sample();
         StructType schema = table.schema();
-        PythonCode.Run run = new PythonCode.Run(7, table.shapes(), null);
+        PythonCode.Run run = PythonCode.Run.of(table.shapes());
         Open open = Open.of(configuration);
         UUID id = UUID.randomUUID();
         List<Integer> groups = Stream.generate(context.sc()::newRddId)
@@ -272,13 +272,7 @@ public record Trial(
         Machine machine = Machine.here();
         admission.check(size, machine);
         Findings findings = worker.ask(
-                Findings.class,
-                "trial",
-                sample,
-                batchSize,
-                configuration.value(Keys.DATA_LABEL_COLUMN),
-                run.shapes(),
-                run.behaviour());
+                Findings.class, "trial", sample, batchSize, configuration.value(Keys.DATA_LABEL_COLUMN), run.shapes());
         StructType predictions = findings.predicts
                 ? ArrowInput.schema(worker.ask(byte[].class, "predict", sample, batchSize, null))
                 : new StructType();

@@ -140,6 +140,21 @@ final class ReleasedRunsTest {
         assertThat(columns(run.directory())).isNotEmpty().isEqualTo(columns(SEVENTH_HOME.resolve("whole/ids")));
     }
 
+    @Tag("slow")
+    @Test
+    void aKilledRunWithAnotherPreparationKeepsItsFilesAndTrainsAgain() throws IOException {
+        RunFiles run = new RunFiles(FIRST_CASES.resolve("killed/ids"));
+        List<String> kept = List.of("manifest.json", "checkpoints/round-000000005/quorum.npy");
+        List<byte[]> before = kept.stream().map(run::bytes).toList();
+
+        InProcess resumed = resume(FIRST_CASES, "killed", "ids");
+
+        assertThat(resumed.toString()).contains("trains again");
+        assertThat(kept.stream().map(name -> run.bytes("set-aside/" + name))).containsExactlyElementsOf(before);
+        // It has the same test rows, but other features.
+        assertThat(run.summary().testLoss()).isCloseTo(whole(FIRST_CASES, "ids").testLoss(), withinPercentage(20));
+    }
+
     private static JsonNode columns(Path run) throws IOException {
         return json(Files.readString(run.resolve("preparation.json"))).get("columns");
     }

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -19,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -157,6 +160,29 @@ final class ArchitectureTest {
             .dependOnClassesThat()
             .haveFullyQualifiedName("com.fasterxml.jackson.annotation.JsonTypeInfo")
             .because("files come from anyone; Java serialization is for Spark's tasks alone, and Spark does it");
+
+    /** A reader that branched on a version would keep an earlier release's code alive. */
+    @ArchTest
+    static void onlyMigrationsLookAtTheVersionOfAFile(JavaClasses classes) throws IOException {
+        Pattern looks = Pattern.compile("(path|get|required|has|hasNonNull|at)\\(\"/?(format|version|behaviour)\"\\)"
+                + "|\\b(format|version)(\\(\\))? *(<|>|<=|>=|==|!=) *(\\d|FORMAT|VERSION|StoredFile)");
+        List<Path> sources = new ArrayList<>();
+        for (String module : List.of("common", "notebooks-export", "spark-job")) {
+            try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
+                files.filter(Files::isRegularFile).forEach(sources::add);
+            }
+        }
+        List<String> looking = new ArrayList<>();
+        for (Path source : sources) {
+            if (looks.matcher(Files.readString(source)).find()) {
+                looking.add(source.getFileName().toString());
+            }
+        }
+        assertThat(looking)
+                .contains("ManifestMigration.java")
+                .allMatch(name ->
+                        name.endsWith("Migration.java") || name.equals("MlflowServer.java")); // of a registered model
+    }
 
     /** Each package with those of ours that it may use, as ARCHITECTURE.md has them. */
     private static Map<String, String[]> rooms() {

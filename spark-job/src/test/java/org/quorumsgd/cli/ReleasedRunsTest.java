@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.run.Summary;
 
 /**
@@ -155,8 +156,12 @@ final class ReleasedRunsTest {
         assertThat(run.summary().testLoss()).isCloseTo(whole(FIRST_CASES, "ids").testLoss(), withinPercentage(20));
     }
 
+    /** Returns them in today's format. */
     private static JsonNode columns(Path run) throws IOException {
-        return json(Files.readString(run.resolve("preparation.json"))).get("columns");
+        Path file = run.resolve(Preprocessing.FILE);
+        return json(Preprocessing.fromJson(Files.readString(file), file.toString())
+                        .toJson())
+                .get("columns");
     }
 
     private static InProcess resume(Path home, String out, String name) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -48,23 +49,23 @@ final class ReleasedCheckpointsTest {
         assertThat(newestFirst).isNotEmpty();
         for (Path stored : newestFirst) {
             ObjectNode numbers = numbers(stored);
-            String experiment = numbers.get("experiment_sha256").asText();
-            Checkpoint loaded = checkpoints(stored.getParent(), experiment)
+            Instant start = Instant.parse(numbers.path("run_start").asText(Instant.EPOCH.toString()));
+            Checkpoint loaded = checkpoints(stored.getParent(), start)
                     .newestIntact(Checkpoints.Verifier.NONE)
                     .orElseThrow();
             assertThat(loaded.directory()).endsWith(stored.toString());
             assertThat(loaded.state().rounds()).isEqualTo(numbers.get("rounds").asInt());
 
-            Path again = written(loaded, numbers.get("agents").asInt(), experiment, stored);
+            Path again = written(loaded, numbers.get("agents").asInt(), start, stored);
             numbers.remove(List.of("version", "experiment_sha256"));
             assertHas(numbers(again), numbers, stored.toString());
             FileUtils.deleteDirectory(stored.toFile());
         }
     }
 
-    private Path written(Checkpoint loaded, int agents, String experiment, Path stored) throws IOException {
+    private Path written(Checkpoint loaded, int agents, Instant start, Path stored) throws IOException {
         Path directory = Files.createTempDirectory(home, "again");
-        Checkpoints checkpoints = checkpoints(directory, experiment);
+        Checkpoints checkpoints = checkpoints(directory, start);
         String begun = checkpoints.begin(loaded.state().rounds());
         Map<String, String> ofAgents = new HashMap<>();
         if (loaded.state() instanceof LoopState loop) {
@@ -95,9 +96,9 @@ final class ReleasedCheckpointsTest {
         }
     }
 
-    private static Checkpoints checkpoints(Path directory, String experiment) throws IOException {
+    private static Checkpoints checkpoints(Path directory, Instant start) throws IOException {
         var path = new org.apache.hadoop.fs.Path(directory.toString());
-        return new Checkpoints(PlainFileSystem.of(path, HADOOP), path, experiment, 1, Fence.NONE);
+        return new Checkpoints(PlainFileSystem.of(path, HADOOP), path, start, 1, Fence.NONE);
     }
 
     private static ObjectNode numbers(Path checkpoint) throws IOException {

@@ -225,7 +225,7 @@ def test_a_model_without_hashes_opens_unless_a_tensor_is_missing(spark, copy):
 
 @pytest.mark.parametrize("release", ["e4a4e34c", "9ab00f5a"])
 def test_the_summary_of_a_released_run_reveals_damaged_weights(spark, tmp_path, release):
-    run = unpack(release, tmp_path) / "whole/python"
+    run = unpack(f"run-{release}", tmp_path) / "whole/python"
     assert all(load() for load in loaders(run))
     content = (run / "model.safetensors").read_bytes()
     data = 8 + int.from_bytes(content[:8], "little")

@@ -69,7 +69,7 @@ def times() -> None:
 
 
 def digits() -> None:
-    """Ids beyond 2^53, which are texts in training. Those of new rows are signed in one file and unsigned in another."""
+    """Ids beyond 2^53, which are texts in training. New rows have them signed in one file and unsigned in another."""
     texts = [str(2**60 + 1001 * int(price)) if price > 6 else "guest" for price in ROWS.price]
     pq.write_table(pa.table({"x": ROWS.x, "id": texts, "kind": ROWS.kind}), "digits.parquet")
     Path("digits").mkdir()

@@ -55,24 +55,30 @@ def test_the_description_of_a_later_release_is_refused() -> None:
         migration.description({"version": 5, "layout": {}})
 
 
-class Decaying(torch.optim.SGD):
-    pass
-
-
 @pytest.mark.parametrize(
-    ("kind", "further", "rate"),
+    ("own", "further", "rate"),
     [
-        (torch.optim.SGD, {}, 0.5),
-        (torch.optim.SGD, {migration.OWN_RATES: True}, 0.1),
-        (torch.optim.SGD, {"scheduled_steps": 3}, 0.1),
-        (Decaying, {}, 0.1),
+        ([0.5], {}, 0.5),
+        (None, {}, 0.1),
+        ([0.5], {migration.OWN_RATES: True}, 0.1),
+        ([0.5], {"scheduled_steps": 3}, 0.1),
     ],
 )
-def test_only_a_rate_that_nothing_else_has_changed_is_scaled_back(
-    kind: type[torch.optim.SGD], further: dict[str, Any], rate: float
-) -> None:
-    optimizer = kind([torch.zeros(1, requires_grad=True)], 0.1)
+def test_only_a_scaled_rate_is_scaled_back(own: list[float] | None, further: dict[str, Any], rate: float) -> None:
+    optimizer = torch.optim.SGD((module := torch.nn.Linear(1, 1)).parameters(), 0.1)
 
-    state = migration.optimizer_state(optimizer.state_dict() | further, optimizer, [0.5])
+    state = migration.optimizer_state(optimizer.state_dict() | further, optimizer, module, own)
 
     assert state["param_groups"][0]["lr"] == rate
+
+
+def test_the_moments_of_one_group_follow_their_parameters_into_two() -> None:
+    old = torch.optim.AdamW((module := torch.nn.Linear(3, 2)).parameters(), 0.1)
+    module(torch.ones(3)).sum().backward()
+    old.step()
+    new = torch.optim.AdamW([{"params": [module.bias], "weight_decay": 0}, {"params": [module.weight]}], 0.1)
+
+    new.load_state_dict(migration.optimizer_state(old.state_dict(), new, module, None))
+
+    assert all(torch.equal(new.state[each]["exp_avg"], old.state[each]["exp_avg"]) for each in module.parameters())
+    assert [group["weight_decay"] for group in new.param_groups] == [0, 0.01]

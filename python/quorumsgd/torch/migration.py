@@ -36,15 +36,29 @@ def description(stored: dict[str, Any]) -> dict[str, Any]:
     return stored | {"version": VERSION, "layout": layout}
 
 
-def optimizer_state(stored: dict[str, Any], optimizer: torch.optim.Optimizer, rates: list[float]) -> dict[str, Any]:
-    """Takes the state in a checkpoint, and the rates with which the optimiser is built.
-
-    An unmarked state may hold the rates of its last step, as the schedule has scaled them. PyTorch's own optimisers
-    keep their rates unless a scheduler changes them, so they get them back.
-    """
+def optimizer_state(
+    stored: dict[str, Any], optimizer: torch.optim.Optimizer, module: torch.nn.Module, rates: list[float] | None
+) -> dict[str, Any]:
+    """Takes the state in a checkpoint, and the optimiser's own rates if an unmarked state holds scaled ones."""
     state = dict(stored)
-    is_pytorchs = type(optimizer).__module__.startswith("torch.optim.")
-    if not state.pop(OWN_RATES, False) and is_pytorchs and "scheduled_steps" not in state:
+    if state.pop(OWN_RATES, False) or "param_groups" not in state:
+        return state
+    if len(state["param_groups"]) == 1 < len(optimizer.param_groups):
+        return _regrouped(state, optimizer, module)
+    if rates and "scheduled_steps" not in state:
         groups = zip(state["param_groups"], rates, strict=True)
         state["param_groups"] = [group | {"lr": rate} if rate else group for group, rate in groups]
     return state
+
+
+def _regrouped(state: dict[str, Any], optimizer: torch.optim.Optimizer, module: torch.nn.Module) -> dict[str, Any]:
+    """Hugging Face's adapter of 0.5.0 had all parameters in one group of AdamW. Another optimiser begins afresh."""
+    (old,), places = state["param_groups"], {id(each): place for place, each in enumerate(module.parameters())}
+    if len(old["params"]) != len(places):
+        return state
+    moments = state["state"] if isinstance(optimizer, torch.optim.AdamW) else {}
+    order = [places[id(each)] for group in optimizer.param_groups for each in group["params"]]
+    return {name: value for name, value in state.items() if name == "scheduled_steps"} | {
+        "state": {index: moments[place] for index, place in enumerate(order) if place in moments},
+        "param_groups": [group | {"lr": old["lr"]} for group in optimizer.state_dict()["param_groups"]],
+    }

@@ -218,7 +218,7 @@ class Stepper:
         header = torch.tensor(divmod(len(text), 1 << 16), dtype=torch.float32)
         return [header, torch.frombuffer(bytearray(text), dtype=torch.uint8), *parts]
 
-    def load(self, state: Tensor | VectorFile) -> None:
+    def load(self, state: Tensor | VectorFile, *, has_scaled_rates: bool = False) -> None:
         """Restores what `save` returned; an empty state is that before the first step."""
         source, end = state if len(state) else self._initial, 0
 
@@ -237,7 +237,8 @@ class Stepper:
         # The host of a GPU may have no room for the moments. Counters of steps stay there.
         home = self._network.device if self.is_plain else _CPU
         restored = _restore(description, lambda length: take(length, home if length > _COUNTER_BYTES else _CPU))
-        restored = migration.optimizer_state(restored, self._optimizer, self._rates)
+        rates = self._rates if has_scaled_rates else None
+        restored = migration.optimizer_state(restored, self._optimizer, self._network.module, rates)
         if "common_momentum" in restored:
             self._momentum = CommonMomentum(*restored.pop("common_momentum"))
         if (steps := restored.pop("scheduled_steps", self._steps)) != self._steps:

@@ -35,6 +35,7 @@ class Building:
         self._tries_default_optimizer = False
         # The steps of the run, and those of an epoch.
         self._length: tuple[int, float] = 1, 1
+        self.has_scaled_rates = False
         self.tables: dict[str, Table] = {}
 
     def require_versions(self, expected: dict[str, str]) -> None:
@@ -120,8 +121,9 @@ class Building:
         if network.preparer:
             network.preparer.fork()
 
-    def plan(self, steps: int, epoch_steps: float) -> None:
-        """Tells the length of the run, which a scheduler may need."""
+    def plan(self, steps: int, epoch_steps: float, has_scaled_rates: bool = False) -> None:
+        """Tells the length of the run, which a scheduler may need, and the quirk SCALED_RATES of Quirk.java."""
+        self.has_scaled_rates = has_scaled_rates
         self._length = self.definition.adapter.length = steps, epoch_steps
 
     @cached_property

@@ -44,7 +44,7 @@ class Updates:
         file.write(self._building.stepper.parts())
 
     def load_optimizer(self, state: Tensor | VectorFile) -> None:
-        self._building.stepper.load(state)
+        self._building.stepper.load(state, has_scaled_rates=self._building.has_scaled_rates)
 
     def spare(self, gradient: Operand, vectors: list[int]) -> None:
         """Notes the parts of some vectors that belong to parameters without a gradient."""

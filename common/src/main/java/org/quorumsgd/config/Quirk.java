@@ -15,5 +15,9 @@ public enum Quirk {
     /** The SHA-256 of the table is that of the agents' records, and not that of its own rows. */
     HASHED_RECORDS,
     /** Fitting the table again may give the same records, but other bins or scales. */
-    OTHER_BINS_AND_SCALES
+    OTHER_BINS_AND_SCALES,
+    /** The same PyTorch model may have exchanged other buffers than it does today. */
+    OTHER_BUFFERS,
+    /** The state of a PyTorch optimiser holds the rates of its last step, as the schedule has scaled them. */
+    SCALED_RATES
 }

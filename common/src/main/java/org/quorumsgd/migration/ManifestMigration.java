@@ -21,6 +21,9 @@ final class ManifestMigration {
             Quirk.GEOJSON_AS_ONE_ROW, 5,
             Quirk.HASHED_RECORDS, 7);
 
+    /** The same for the quirks that only the runs of a PyTorch model have. */
+    private static final Map<Quirk, Integer> LAST_OF_PYTORCH = Map.of(Quirk.SCALED_RATES, 1, Quirk.OTHER_BUFFERS, 5);
+
     private ManifestMigration() {}
 
     static void nameQuirks(ObjectNode manifest) {
@@ -32,8 +35,9 @@ final class ManifestMigration {
         boolean isTable = data.equals("table");
         if (isTable) {
             ArrayNode quirks = manifest.putArray("quirks");
+            Map<Quirk, Integer> ofModel = keys.at("/model/python").isTextual() ? LAST_OF_PYTORCH : Map.of();
             for (Quirk quirk : Quirk.values()) {
-                if (behaviour <= LAST_WITH.getOrDefault(quirk, 0)) {
+                if (behaviour <= LAST_WITH.getOrDefault(quirk, ofModel.getOrDefault(quirk, 0))) {
                     quirks.add(quirk.name());
                 }
             }

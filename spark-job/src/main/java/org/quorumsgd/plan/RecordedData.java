@@ -6,6 +6,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Quirk;
 import org.quorumsgd.config.Secrets;
+import org.quorumsgd.python.Layout;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.workload.LoadedWorkload;
 import org.quorumsgd.workload.Workload;
@@ -39,6 +40,9 @@ public record RecordedData(Manifest manifest, String same) {
         if (!confirm(workload, loaded)) {
             requireRecords(loaded);
         }
+        if (hasOtherBuffers(loaded)) {
+            require(Map.of(Layout.DESCRIPTION, layout(loaded)));
+        }
     }
 
     /**
@@ -53,6 +57,9 @@ public record RecordedData(Manifest manifest, String same) {
         }
         Map<String, String> others = new LinkedHashMap<>(loaded.dataSha256());
         others.remove(table(loaded));
+        if (hasOtherBuffers(loaded)) {
+            others.remove(Layout.DESCRIPTION);
+        }
         others.keySet().removeIf(file -> !manifest.dataSha256().containsKey(Secrets.masked(file)));
         require(others);
         String rows = manifest.dataChecksums().get(Manifest.ROWS);
@@ -65,6 +72,16 @@ public record RecordedData(Manifest manifest, String same) {
     /** Returns whether the agents hold the records that a run with {@link Quirk#HASHED_RECORDS} had. */
     public boolean hasSameRecords(LoadedWorkload loaded) {
         return loaded.recordsSha256().equals(manifest.dataSha256().get(Secrets.masked(table(loaded))));
+    }
+
+    /** Returns whether the tensors of a run with {@link Quirk#OTHER_BUFFERS} differ from today's. */
+    public boolean hasOtherBuffers(LoadedWorkload loaded) {
+        String was = manifest.dataSha256().get(Layout.DESCRIPTION);
+        return manifest.quirks().contains(Quirk.OTHER_BUFFERS) && was != null && !was.equals(layout(loaded));
+    }
+
+    private static String layout(LoadedWorkload loaded) {
+        return loaded.dataSha256().getOrDefault(Layout.DESCRIPTION, "none");
     }
 
     private void requireRecords(LoadedWorkload loaded) {

@@ -71,6 +71,9 @@ public record Layout(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ignoresSftArguments,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean plainTexts)
         implements Serializable {
+    /** What a manifest calls the subject of {@link #sha256}. */
+    public static final String DESCRIPTION = "the model's shapes and frozen values";
+
     private static final int PIECE_LENGTH = 1 << 14;
 
     /**

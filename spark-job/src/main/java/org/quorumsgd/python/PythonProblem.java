@@ -15,9 +15,18 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.vector.ZeroVector;
 
-/** A PyTorch model that is trained on Arrow rows, by one Python worker for each agent. */
+/**
+ * A PyTorch model that is trained on Arrow rows, by one Python worker for each agent.
+ *
+ * @param hasScaledRates see {@link org.quorumsgd.config.Quirk#SCALED_RATES}
+ */
 public record PythonProblem(
-        Configuration configuration, Interpreter interpreter, Trial trial, Scheduler scheduler, ArrowPartitions rows)
+        Configuration configuration,
+        Interpreter interpreter,
+        Trial trial,
+        Scheduler scheduler,
+        ArrowPartitions rows,
+        boolean hasScaledRates)
         implements Problem {
 
     /** @throws InvalidInputException if an agent would have no training row */

@@ -36,25 +36,25 @@ record Continuation(Manifest before, Optional<String> begunWith, Set<Quirk> quir
         Optional<String> release = RecordedRun.otherRelease(before);
         List<String> warnings = new ArrayList<>();
         boolean isSame = data.confirm(run.experiment().workload(), loaded);
+        boolean isUnrecorded = before.quirks().contains(Quirk.HASHED_RECORDS)
+                && RecordedRun.table(directory).isEmpty();
         Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
-        if (before.quirks().contains(Quirk.HASHED_RECORDS)
-                && RecordedRun.table(directory).isEmpty()) {
-            boolean keepsScales = !before.quirks().contains(Quirk.OTHER_BINS_AND_SCALES)
-                    || run.experiment().configuration().value(Keys.MODEL_PYTHON).isPresent();
-            if (!(keepsScales
-                    && data.hasSameRecords(loaded)
-                    && before.parameters() == loaded.problem().dimension())) {
-                if (directory.hasCompleteCheckpoint()) {
-                    directory.setCheckpointsAside();
-                    warnings.add("The run trains again with its settings, because Quorum " + before.release()
-                            + " did not store how it prepared the table, and it cannot be confirmed that it is prepared alike today. Its earlier files are in "
-                            + RunDirectory.SET_ASIDE + "/");
-                }
-                return new Continuation(before, release, quirks, warnings);
-            }
-        } else {
+        if (!isUnrecorded) {
             quirks.addAll(before.quirks());
-            quirks.removeAll(List.of(Quirk.HASHED_RECORDS, Quirk.OTHER_BINS_AND_SCALES, Quirk.FINAL_MODEL_APART));
+            quirks.removeAll(List.of(
+                    Quirk.HASHED_RECORDS, Quirk.OTHER_BINS_AND_SCALES, Quirk.FINAL_MODEL_APART, Quirk.OTHER_BUFFERS));
+        }
+        boolean hasOtherBuffers = data.hasOtherBuffers(loaded);
+        if (hasOtherBuffers || (isUnrecorded && !isPreparedAlike(run, data, loaded))) {
+            if (directory.hasCompleteCheckpoint()) {
+                directory.setCheckpointsAside();
+                String why = hasOtherBuffers
+                        ? " exchanged other tensors of the model"
+                        : " did not store how it prepared the table, and it cannot be confirmed that it is prepared alike today";
+                warnings.add("The run trains again with its settings, because Quorum " + before.release() + why
+                        + ". Its earlier files are in " + RunDirectory.SET_ASIDE + "/");
+            }
+            return new Continuation(before, release, quirks, warnings);
         }
         if (!isSame) {
             warnings.add("It cannot be confirmed that the table is the one with which this run began");
@@ -64,5 +64,15 @@ record Continuation(Manifest before, Optional<String> begunWith, Set<Quirk> quir
                     + ", and its result may differ from that release's");
         }
         return new Continuation(before, release, quirks, warnings);
+    }
+
+    /** Returns whether the vectors of a run that has not stored its preparation mean the same today. */
+    private static boolean isPreparedAlike(PlannedRun run, RecordedData data, LoadedWorkload loaded) {
+        Manifest before = data.manifest();
+        boolean isPython =
+                run.experiment().configuration().value(Keys.MODEL_PYTHON).isPresent();
+        return !before.quirks().contains(isPython ? Quirk.SCALED_RATES : Quirk.OTHER_BINS_AND_SCALES)
+                && data.hasSameRecords(loaded)
+                && before.parameters() == loaded.problem().dimension();
     }
 }

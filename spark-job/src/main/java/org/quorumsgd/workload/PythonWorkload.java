@@ -24,6 +24,7 @@ import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.config.SuccessMeasure;
 import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -65,6 +66,7 @@ record PythonWorkload(
         Optional<PlateauScheduler> plateauScheduler,
         Map<String, String> earlierSha256,
         EarlierRun.Leaks leaks,
+        boolean hasScaledRates,
         org.apache.hadoop.conf.Configuration hadoop)
         implements Workload {
     private static final PerCommand<List<Object>, ArrowTable> TABLES = new PerCommand<>();
@@ -133,6 +135,7 @@ record PythonWorkload(
                     recorded.map(files -> EarlierRun.Leaks.none(files.seenRows()))
                             .or(() -> from.map(run -> run.leaks(table.fittedSplit(), SeenRows.UNKNOWN)))
                             .orElse(EarlierRun.Leaks.none(SeenRows.UNKNOWN)),
+                    precedent.quirks().contains(Quirk.SCALED_RATES),
                     hadoop);
         });
     }
@@ -349,9 +352,7 @@ record PythonWorkload(
     public Map<String, String> tableSha256() {
         Map<String, String> sha256 = new LinkedHashMap<>();
         sha256.put(TableWorkload.name(configuration), table.sha256());
-        sha256.put(
-                "the model's shapes and frozen values",
-                trial.findings().layout().sha256());
+        sha256.put(Layout.DESCRIPTION, trial.findings().layout().sha256());
         sha256.putAll(earlierSha256);
         plateauScheduler.ifPresent(own -> own.addTo(sha256));
         return sha256;
@@ -505,7 +506,7 @@ record PythonWorkload(
         Map<String, ModelWriter> files = LoadedWorkload.writers(decisions);
         files.putAll(trial.model().files());
         return new LoadedWorkload(
-                new PythonProblem(configuration, interpreter, trial, scheduler, rows).checked(),
+                new PythonProblem(configuration, interpreter, trial, scheduler, rows, hasScaledRates).checked(),
                 tableSha256(),
                 task -> files,
                 Optional.empty(),

@@ -54,7 +54,10 @@ final class ReleasedRunsTest {
     private static final Path FIRST_CASES = Path.of("target", "released-e4a4e34c");
 
     /** By so many percent may today's training end at another loss than that of a release. */
-    private static final Percentage NEAR = withinPercentage(10);
+    private static final Percentage NEAR = withinPercentage(5);
+
+    /** The forecast of release 0.3.0 ends with a validation loss that is 9 % below today's. */
+    private static final Percentage NEAR_A_FORECAST = withinPercentage(10);
 
     static void unpack(String commit, Path home) throws IOException {
         FileUtils.deleteDirectory(home.toFile());
@@ -186,8 +189,9 @@ final class ReleasedRunsTest {
                 .extracting(each -> (long) each.afterRound())
                 .containsExactly(newest.get("rounds").asLong());
         assertThat(run.summary().rounds()).isGreaterThan(newest.get("rounds").asInt());
-        assertThat(run.summary().validationLoss()).isCloseTo(whole(home, name).validationLoss(), NEAR);
-        assertThat(run.summary().testLoss()).isCloseTo(whole(home, name).testLoss(), NEAR);
+        Percentage near = name.equals("forecast") ? NEAR_A_FORECAST : NEAR;
+        assertThat(run.summary().validationLoss()).isCloseTo(whole(home, name).validationLoss(), near);
+        assertThat(run.summary().testLoss()).isCloseTo(whole(home, name).testLoss(), near);
         return run;
     }
 

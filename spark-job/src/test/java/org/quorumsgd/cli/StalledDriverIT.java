@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +43,7 @@ final class StalledDriverIT {
     private static ObjectStore store;
     private static Path configuration;
     private static Path handler;
-    private static String undisturbed;
+    private static @Nullable String undisturbed;
 
     @BeforeAll
     static void start() throws IOException {

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.commons.io.FileUtils;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +51,7 @@ final class ReleasedCheckpointsTest {
         for (Path stored : newestFirst) {
             ObjectNode numbers = numbers(stored);
             Instant start = Instant.parse(numbers.path("run_start").asText(Instant.EPOCH.toString()));
-            Checkpoint loaded = checkpoints(stored.getParent(), start)
+            Checkpoint loaded = checkpoints(Objects.requireNonNull(stored.getParent()), start)
                     .newestIntact(Checkpoints.Verifier.NONE)
                     .orElseThrow();
             assertThat(loaded.directory()).endsWith(stored.toString());

@@ -3,13 +3,14 @@ package org.quorumsgd.dl4j.spark;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaRDD;
 import org.deeplearning4j.core.loader.DataSetLoader;
 import org.deeplearning4j.core.loader.MultiDataSetLoader;
 import org.deeplearning4j.spark.data.loader.RemoteFileSource;
-import org.jspecify.annotations.Nullable;
 import org.nd4j.common.loader.Source;
 import org.nd4j.linalg.dataset.api.MultiDataSet;
 import org.quorumsgd.dl4j.Minibatches;
@@ -52,19 +53,14 @@ record FileMinibatches(List<List<Piece>> minibatches, int agents, Reader reader)
      * Cuts the examples of a user's files, one file after another, into minibatches of one size; the last may be smaller. The files stay
      * where they are.
      *
-     * @param seed of the order of the files; null for that of the RDD
+     * @param seed of the order of the files, and of the minibatches, because a large file may be sorted
      */
-    static DealtMinibatches deal(JavaRDD<String> paths, int batchSize, int atMost, @Nullable Long seed, Reader reader) {
+    static DealtMinibatches deal(JavaRDD<String> paths, int batchSize, int atMost, long seed, Reader reader) {
         List<FileSize> files =
                 new ArrayList<>(paths.map(path -> new FileSize(path, MinibatchBytes.examples(reader.read(path))))
                         .collect());
-        if (seed != null && !files.isEmpty()) {
-            ShuffledOrder order = ShuffledOrder.of(seed, files.size());
-            List<FileSize> given = List.copyOf(files);
-            for (int i = 0; i < given.size(); i++) {
-                files.set(Math.toIntExact(order.at(i)), given.get(i));
-            }
-        }
+        Random random = new Random(seed);
+        Collections.shuffle(files, random);
         List<List<Piece>> minibatches = new ArrayList<>();
         int room = 0;
         for (FileSize file : files) {
@@ -80,6 +76,7 @@ record FileMinibatches(List<List<Piece>> minibatches, int agents, Reader reader)
                 from = to;
             }
         }
+        Collections.shuffle(minibatches.subList(0, Math.max(0, minibatches.size() - 1)), random);
         int agents = Math.min(minibatches.size(), atMost);
         return new DealtMinibatches(
                 new FileMinibatches(List.copyOf(minibatches), agents, reader), minibatches.size(), agents);

@@ -45,8 +45,7 @@ final class MasterSettings implements Cloneable {
     boolean heavyBall;
     long seed = 1;
 
-    @Nullable
-    Long rngSeed;
+    long rngSeed;
 
     int batchSizePerWorker = 16;
     int epochsPerFit = 1;

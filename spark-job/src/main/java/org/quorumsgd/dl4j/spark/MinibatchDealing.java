@@ -9,15 +9,13 @@ import org.apache.spark.Partitioner;
 import org.apache.spark.api.java.JavaPairRDD;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.storage.StorageLevel;
-import org.jspecify.annotations.Nullable;
 import org.nd4j.linalg.dataset.api.MultiDataSet;
 import org.quorumsgd.dl4j.Minibatches;
 import scala.Tuple2;
 
 /**
- * Cuts the examples of an RDD, in its order, into minibatches of one size (the last may be smaller) and brings each to its agent's
- * partition. A function of the order of the examples alone: neither partitions nor the sizes of the user's data sets matter. With a seed,
- * that order is shuffled first.
+ * Cuts the examples of an RDD, shuffled, into minibatches of one size (the last may be smaller) and brings each to its agent's
+ * partition. A function of the order of the examples alone: neither partitions nor the sizes of the user's data sets matter.
  */
 final class MinibatchDealing {
     private MinibatchDealing() {}
@@ -28,9 +26,8 @@ final class MinibatchDealing {
         Minibatches keep(JavaRDD<Assembled> assembled, int count, int agents);
     }
 
-    /** @param seed of the examples' order; null for that of the RDD */
-    static DealtMinibatches deal(
-            JavaRDD<MultiDataSet> data, int batchSize, int atMost, @Nullable Long seed, Keeper keeper) {
+    /** @param seed of the examples' order */
+    static DealtMinibatches deal(JavaRDD<MultiDataSet> data, int batchSize, int atMost, long seed, Keeper keeper) {
         // Evaluated once: the user's RDD may be expensive, or come out differently a second time.
         JavaPairRDD<Integer, byte[]> chunks = data.mapToPair(
                         chunk -> new Tuple2<>(MinibatchBytes.examples(chunk), MinibatchBytes.of(chunk)))
@@ -44,9 +41,9 @@ final class MinibatchDealing {
                 return DealtMinibatches.NONE;
             }
             int agents = Math.min(count, atMost);
-            ShuffledOrder order = seed == null ? null : ShuffledOrder.of(seed, examples);
+            ShuffledOrder order = ShuffledOrder.of(seed, examples);
             JavaRDD<Assembled> assembled = JavaPairRDD.fromJavaRDD(chunks.mapPartitionsWithIndex(
-                            (partition, part) -> new Cutting(firsts[partition], batchSize, order, part), false))
+                            (partition, part) -> new Cutting(firsts[partition], order, part), false))
                     .repartitionAndSortWithinPartitions(new AgentPartitioner(agents, batchSize))
                     .mapPartitions(pieces -> new Assembly(batchSize, pieces));
             return new DealtMinibatches(keeper.keep(assembled, count, agents), count, agents);
@@ -95,18 +92,15 @@ final class MinibatchDealing {
         }
     }
 
-    /** The chunks of a partition, cut where a minibatch ends; each piece under the index of its first example. */
+    /** The examples of a partition, each under its place in the shuffled order. */
     private static final class Cutting implements Iterator<Tuple2<Long, byte[]>> {
-        private final int batchSize;
-        private final @Nullable ShuffledOrder order;
+        private final ShuffledOrder order;
         private final Iterator<Tuple2<Integer, byte[]>> chunks;
         private final Deque<Tuple2<Long, byte[]>> ready = new ArrayDeque<>();
         private long next;
 
-        private Cutting(
-                long first, int batchSize, @Nullable ShuffledOrder order, Iterator<Tuple2<Integer, byte[]>> chunks) {
+        private Cutting(long first, ShuffledOrder order, Iterator<Tuple2<Integer, byte[]>> chunks) {
             this.next = first;
-            this.batchSize = batchSize;
             this.order = order;
             this.chunks = chunks;
         }
@@ -121,27 +115,14 @@ final class MinibatchDealing {
         }
 
         private void cut(int examples, byte[] bytes) {
-            if (examples == 0) {
-                return;
+            if (examples == 1) {
+                ready.add(new Tuple2<>(order.at(next++), bytes));
+            } else if (examples > 1) {
+                MultiDataSet chunk = MinibatchBytes.read(bytes);
+                for (int i = 0; i < examples; i++) {
+                    ready.add(new Tuple2<>(order.at(next++), MinibatchBytes.of(MinibatchBytes.part(chunk, i, i + 1))));
+                }
             }
-            if (order == null ? next % batchSize + examples <= batchSize : examples == 1) {
-                ready.add(new Tuple2<>(place(), bytes));
-                next += examples;
-                return;
-            }
-            MultiDataSet chunk = MinibatchBytes.read(bytes);
-            int from = 0;
-            while (from < examples) {
-                int to = order == null ? (int) Math.min(examples, from + batchSize - next % batchSize) : from + 1;
-                ready.add(new Tuple2<>(place(), MinibatchBytes.of(MinibatchBytes.part(chunk, from, to))));
-                next += to - from;
-                from = to;
-            }
-        }
-
-        /** Where the next example goes; without another order its neighbours follow. */
-        private long place() {
-            return order == null ? next : order.at(next);
         }
 
         @Override

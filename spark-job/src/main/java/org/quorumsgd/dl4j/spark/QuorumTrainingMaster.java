@@ -33,7 +33,7 @@ import org.quorumsgd.engine.KryoRequirement;
  *   new SparkDl4jMultiLayer(sc, conf, new QuorumTrainingMaster.Builder().agents(4).gain(1).build())
  * </pre>
  *
- * <p><b>Data.</b> The examples of an RDD, in its order or in one that {@code rngSeed} draws, are cut into minibatches of {@code
+ * <p><b>Data.</b> The examples of an RDD, in an order that {@code rngSeed} draws, are cut into minibatches of {@code
  * batchSizePerWorker}, the last one may be smaller, and minibatch j goes to agent j mod p: how the RDD is partitioned, unevenly or with
  * empty partitions, does not matter. With fewer minibatches than agents, only so many agents train. With {@code fitPaths} the examples are
  * those of the files, one file after another. A fit takes ceil(minibatches / p) steps of each agent for each of its epochs, the last round of tau steps completed; an agent
@@ -305,7 +305,7 @@ public final class QuorumTrainingMaster implements TrainingMaster<TrainingResult
             return this;
         }
 
-        /** Shuffles the examples, or with {@code fitPaths} the files, once; without it they keep their order. */
+        /** Shuffles the examples, or with {@code fitPaths} the files, once. The default is 0. */
         public Builder rngSeed(long seed) {
             settings.rngSeed = seed;
             return this;

@@ -85,7 +85,7 @@ final class LocalTrainingTest {
         for (int epoch = 0; epoch < EPOCHS; epoch++) {
             Programs.minibatches(examples, BATCH).forEach(local::fit);
             local.incrementEpochCount();
-            trained.fit(spark.parallelize(examples, 3));
+            trained.fit(spark.parallelize(Programs.unshuffled(examples), 3));
         }
         assertSame(trained.getNetwork(), local);
         assertThat(trained.getNetwork().getIterationCount()).isEqualTo(local.getIterationCount());
@@ -104,7 +104,7 @@ final class LocalTrainingTest {
         for (int epoch = 0; epoch < EPOCHS; epoch++) {
             Programs.minibatches(examples, BATCH).forEach(local::fit);
             local.incrementEpochCount();
-            trained.fit(spark.parallelize(examples, 3));
+            trained.fit(spark.parallelize(Programs.unshuffled(examples), 3));
         }
         assertSame(trained.getNetwork(), local);
         assertThat(trained.getNetwork().getUpdater().getStateViewArray().toFloatVector())
@@ -154,7 +154,7 @@ final class LocalTrainingTest {
                 spark,
                 plain(),
                 oneAgent().agents(agents).gain(1 / LEARNING_RATE).build());
-        trained.fit(spark.parallelize(minibatches, 3));
+        trained.fit(spark.parallelize(Programs.unshuffled(Programs.examples(3 * agents * BATCH)), 3));
         assertThat(trained.getNetwork().params().toFloatVector())
                 .containsExactly(quorum.toFloatVector(), within(ROUNDING));
     }
@@ -182,7 +182,7 @@ final class LocalTrainingTest {
         }
         List<MultiDataSet> data = new ArrayList<>();
         examples.forEach(example -> data.add(Programs.twoInputs(example)));
-        trained.fitMultiDataSet(spark.parallelize(data, 4));
+        trained.fitMultiDataSet(spark.parallelize(Programs.unshuffled(data), 4));
         assertSame(network, local);
     }
 
@@ -194,7 +194,7 @@ final class LocalTrainingTest {
         SparkComputationGraph trained = new SparkComputationGraph(
                 spark, Programs.simpleGraph(new Sgd(0.1)), oneAgent().build());
         Programs.minibatches(examples, BATCH).forEach(local::fit);
-        trained.fit(spark.parallelize(examples, 2));
+        trained.fit(spark.parallelize(Programs.unshuffled(examples), 2));
         assertSame(trained.getNetwork(), local);
     }
 
@@ -209,7 +209,7 @@ final class LocalTrainingTest {
         SparkDl4jMultiLayer trained = new SparkDl4jMultiLayer(
                 spark, recurrent(), oneAgent().batchSizePerWorker(4).build());
         Programs.minibatches(sequences, 4).forEach(local::fit);
-        trained.fit(spark.parallelize(sequences, 3));
+        trained.fit(spark.parallelize(Programs.unshuffled(sequences), 3));
         assertSame(trained.getNetwork(), local);
     }
 
@@ -225,7 +225,7 @@ final class LocalTrainingTest {
                 spark, layers(new Nesterovs(0.1, 0.9)), oneAgent().build());
         CollectScoresIterationListener actual = new CollectScoresIterationListener();
         trained.setListeners(actual);
-        trained.fit(spark.parallelize(examples, 2));
+        trained.fit(spark.parallelize(Programs.unshuffled(examples), 2));
         assertThat(scores(actual)).hasSize(8);
         for (int i = 0; i < 8; i++) {
             assertThat(scores(actual).get(i)).isCloseTo(scores(expected).get(i), within(1e-4));

@@ -3,6 +3,7 @@ package org.quorumsgd.dl4j.spark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.deeplearning4j.nn.conf.ComputationGraphConfiguration;
@@ -137,5 +138,13 @@ final class Programs {
                 .nOut(CLASSES)
                 .activation(Activation.SOFTMAX)
                 .build();
+    }
+
+    /** Returns the examples in such an order that a master's default seed gives them their present one. */
+    static <T> List<T> unshuffled(List<T> examples) {
+        ShuffledOrder order = ShuffledOrder.of(0, examples.size());
+        return IntStream.range(0, examples.size())
+                .mapToObj(i -> examples.get((int) order.at(i)))
+                .toList();
     }
 }

@@ -15,6 +15,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.deeplearning4j.core.loader.impl.SerializedDataSetLoader;
 import org.deeplearning4j.nn.api.Model;
 import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
 import org.deeplearning4j.optimize.api.BaseTrainingListener;
@@ -91,14 +92,29 @@ final class QuorumTrainingMasterTest {
     }
 
     @Test
+    void examplesThatAreSortedByTheirLabelTrainAsWellAsOthers() {
+        List<DataSet> sorted = new ArrayList<>(Programs.examples(900));
+        JavaRDD<DataSet> mixed = spark.parallelize(List.copyOf(sorted), 3);
+        sorted.sort(
+                Comparator.comparingInt(example -> example.getLabels().argMax(1).getInt(0)));
+        SparkDl4jMultiLayer usual = program(spark, master().agents(2));
+        SparkDl4jMultiLayer ofSorted = program(spark, master().agents(2));
+
+        usual.fit(mixed);
+        ofSorted.fit(spark.parallelize(sorted, 3));
+
+        assertThat(ofSorted.calculateScore(mixed, true)).isLessThan(1.2 * usual.calculateScore(mixed, true));
+    }
+
+    @Test
     void aSeedShufflesTheExamples() {
         List<DataSet> sorted = new ArrayList<>(Programs.examples(20));
         sorted.sort(
                 Comparator.comparingInt(example -> example.getLabels().argMax(1).getInt(0)));
-        float[] inOrder = fitted(spark, master().agents(2), spark.parallelize(sorted, 3));
+        float[] byDefault = fitted(spark, master().agents(2), spark.parallelize(sorted, 3));
         float[] shuffled = fitted(spark, master().agents(2).rngSeed(5), spark.parallelize(sorted, 3));
         assertThat(shuffled)
-                .isNotEqualTo(inOrder)
+                .isNotEqualTo(byDefault)
                 .isEqualTo(fitted(
                         spark, master().agents(2).rngSeed(5), spark.parallelize(Programs.minibatches(sorted, 7), 2)))
                 .isNotEqualTo(fitted(spark, master().agents(2).rngSeed(6), spark.parallelize(sorted, 3)));
@@ -213,7 +229,7 @@ final class QuorumTrainingMasterTest {
     }
 
     @Test
-    void pathsTrainLikeTheDataInTheirFiles(@TempDir Path folder) {
+    void pathsTrainLikeTheDataInTheirFiles(@TempDir Path folder) throws IOException {
         List<DataSet> minibatches = Programs.minibatches(Programs.examples(50), 3); // files are not of the agents' size
         List<String> paths = new ArrayList<>();
         List<String> twoInputs = new ArrayList<>();
@@ -221,17 +237,32 @@ final class QuorumTrainingMasterTest {
             paths.add(folder.resolve(i + ".ds").toString());
             minibatches.get(i).save(new File(paths.get(i)));
         }
+        DealtMinibatches dealt = FileMinibatches.deal(
+                spark.parallelize(paths, 2), BATCH, 1, 0, FileMinibatches.reader(new SerializedDataSetLoader()));
+        List<DataSet> read = new ArrayList<>();
+        for (int i = 0; i < dealt.count(); i++) {
+            MultiDataSet minibatch = dealt.minibatches().read(0, i);
+            read.addAll(new DataSet(minibatch.getFeatures(0), minibatch.getLabels(0)).asList());
+        }
+        assertThat(read.stream().map(each -> each.getFeatures().getFloat(0)).toList())
+                .isNotEqualTo(Programs.examples(50).stream()
+                        .map(each -> each.getFeatures().getFloat(0))
+                        .toList())
+                .containsExactlyInAnyOrderElementsOf(Programs.examples(50).stream()
+                        .map(each -> each.getFeatures().getFloat(0))
+                        .toList());
+        List<DataSet> inMemory = Programs.unshuffled(read);
         SparkDl4jMultiLayer layers = program(spark, master().agents(2));
         layers.fitPaths(spark.parallelize(paths, 2));
         assertThat(layers.getNetwork().params().toFloatVector())
-                .isEqualTo(fitted(spark, master().agents(2), spark.parallelize(minibatches, 2)));
+                .isEqualTo(fitted(spark, master().agents(2), spark.parallelize(inMemory, 2)));
 
         SparkComputationGraph graph = new SparkComputationGraph(
                 spark, Programs.simpleGraph(new Sgd(0.1)), master().agents(2).build());
         graph.fitPaths(spark.parallelize(paths, 2));
         SparkComputationGraph same = new SparkComputationGraph(
                 spark, Programs.simpleGraph(new Sgd(0.1)), master().agents(2).build());
-        same.fit(spark.parallelize(minibatches, 2));
+        same.fit(spark.parallelize(inMemory, 2));
         assertThat(graph.getNetwork().params().toFloatVector())
                 .isEqualTo(same.getNetwork().params().toFloatVector());
 
@@ -250,7 +281,8 @@ final class QuorumTrainingMasterTest {
         two.fitPathsMultiDataSet(spark.parallelize(twoInputs, 2));
         SparkComputationGraph sameTwo = new SparkComputationGraph(
                 spark, Programs.graph(new Sgd(0.1)), master().agents(2).build());
-        sameTwo.fitMultiDataSet(spark.parallelize(data, 2));
+        sameTwo.fitMultiDataSet(spark.parallelize(
+                inMemory.stream().<MultiDataSet>map(Programs::twoInputs).toList(), 2));
         assertThat(two.getNetwork().params().toFloatVector())
                 .isEqualTo(sameTwo.getNetwork().params().toFloatVector());
     }

@@ -142,14 +142,13 @@ public final class AgentRound {
                 : here.writable(at.position());
         Moments moments = Moments.of(at, plan, rules.optimiser(), objective, here);
         Vector velocity = moments.velocity();
-        RoundPlan.Steered steered = fromQuorum || (first == 0 && plan.strength() > 0) ? plan.steered() : null;
-        Vector statistics =
-                steered == null ? at.statistics().copy() : here.copyLike(at.statistics(), steered.statistics());
-        if (steered != null) {
+        Vector common = fromQuorum || (first == 0 && plan.strength() > 0) ? plan.commonStatistics() : null;
+        Vector statistics = common == null ? at.statistics().copy() : here.copyLike(at.statistics(), common);
+        if (common != null) {
             ElasticPull.apply(position, signal.position(), plan.strength());
             here.follow(position);
         }
-        GradientClip clip = plan.clip(rules.clip());
+        GradientClip clip = rules.clip();
         Vector gradient = SpareGradient.take(position, objective.blocks());
         double lossSum = from.lossSum();
         double gradientNormSum = from.gradientNormSum();
@@ -269,7 +268,7 @@ public final class AgentRound {
 
     private static void exchangeAndStep(
             Vector position, Vector velocity, RoundPlan plan, CommonSignal signal, Runnable descend) {
-        if (plan.steered() == null) {
+        if (plan.commonStatistics() == null) {
             ElasticPull.apply(position, signal.position(), plan.strength());
         }
         if (plan.velocityStrength() == 0) {

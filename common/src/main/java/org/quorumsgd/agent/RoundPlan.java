@@ -3,7 +3,6 @@ package org.quorumsgd.agent;
 import java.io.Serializable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.optimise.GradientClip;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -15,7 +14,8 @@ import org.quorumsgd.vector.Vector;
  * @param velocityStrength alpha_2 = eta k_2, the same for the velocities; 0 couples positions only
  * @param learningRateFactors what each agent's learning rate is multiplied by, in agent order; empty: 1 for all
  * @param fromQuorum whether an agent goes to the quorum before its first gradient, a whole pull that no learning rate scales
- * @param steered what a steered run adds; null in others
+ * @param commonStatistics the running statistics that every agent of a steered round begins with, shape (m,), in host memory; null in other
+ *     rounds. The optimiser of such an agent {@link Residence#follow follows} the exchange.
  * @param delay how many of the local steps follow the sending of the position
  */
 public record RoundPlan(
@@ -25,16 +25,9 @@ public record RoundPlan(
         double velocityStrength,
         List<Double> learningRateFactors,
         boolean fromQuorum,
-        @Nullable Steered steered,
+        @Nullable Vector commonStatistics,
         int delay)
         implements Serializable {
-    /**
-     * In a steered round, an agent also takes the others' running statistics, and its optimiser {@link Residence#follow follows} the exchange.
-     *
-     * @param statistics those that every agent begins with, shape (m,), in host memory
-     * @param clip applies unless the agent's own is tighter
-     */
-    public record Steered(Vector statistics, GradientClip clip) implements Serializable {}
 
     public RoundPlan {
         if (localSteps < 1) {
@@ -56,15 +49,18 @@ public record RoundPlan(
 
     RoundPlan untilSent() {
         return new RoundPlan(
-                round, localSteps - delay, strength, velocityStrength, learningRateFactors, fromQuorum, steered, 0);
+                round,
+                localSteps - delay,
+                strength,
+                velocityStrength,
+                learningRateFactors,
+                fromQuorum,
+                commonStatistics,
+                0);
     }
 
     RoundPlan afterSending() {
-        return new RoundPlan(round, delay, 0, 0, learningRateFactors, false, steered, 0);
-    }
-
-    GradientClip clip(GradientClip own) {
-        return steered != null && steered.clip.norm() < own.norm() ? steered.clip : own;
+        return new RoundPlan(round, delay, 0, 0, learningRateFactors, false, commonStatistics, 0);
     }
 
     double learningRateFactor(int agent) {

@@ -24,11 +24,14 @@ import org.quorumsgd.vector.Vector;
  *
  * <pre>
  *   v' = m v + d
- *   q' = q + s flat(d + m v'),   s = rms |d^i| / |d| x exp(2 max(0, cos(d, v)))
+ *   q' = q + s flat(d + m v'),   s = l / |d| x exp(2 e max(0, cos(d, v)))
  * </pre>
  *
  * {@link Flattening} is IsoLoCo's. The first factor of the stretch s gives the mean move the length of an agent's own: it is 1 where the agents
  * agree, and at most sqrt(p) where they only see noise. The second hurries a tensor that keeps its direction, such as a new head. Embeddings whose rows are not diluted follow the centre.
+ *
+ * <p>A rare label gives one agent a long move, and must not be stretched more than the other rows are. So l^2 is the harmonic mean of |d^i|^2, and
+ * the evenness e is its ratio to their plain mean. No move is longer than half of the tensor's norm, unless the agents' own moves are.
  *
  * <p>IsoLoCo flattens before the momentum, and this filter after it. A kernel counts as a matrix with a row for each
  * output, and the rows that lie in one slice are flattened together.
@@ -37,6 +40,7 @@ final class Spectral extends SynchronousRule {
     private static final long serialVersionUID = 1L;
     private static final float MOMENTUM = 0.6f;
     private static final double HURRY = 2;
+    private static final double LONGEST_SHARE = 0.5;
 
     Spectral(RuleSettings settings) {
         super(settings);
@@ -95,15 +99,23 @@ final class Spectral extends SynchronousRule {
         int from = slice.from(tensor);
         int to = slice.to(tensor);
         float[] quorum = slice.state().quorum().hostValues();
-        float stretch = stretch(slice, from, to);
+        Sums sums = Sums.of(slice.length());
+        Moves moves = Moves.of(slice, from, to);
         for (int i = from; i < to; i++) {
             next[i] -= quorum[i];
         }
-        stretch *= hurry(next, velocity, from, to);
+        double wanted =
+                moves.stretch(sums.dot(next, next, from, to), slice.agents().size())
+                        * hurry(next, velocity, from, to, moves.evenness());
         for (int i = from; i < to; i++) {
             velocity[i] = MOMENTUM * velocity[i] + next[i];
             next[i] += MOMENTUM * velocity[i];
         }
+        double size = sums.dot(quorum, quorum, from, to);
+        double longest = Math.sqrt(Math.max(LONGEST_SHARE * LONGEST_SHARE * size, moves.meanSquare));
+        double length = wanted * Math.sqrt(sums.dot(next, next, from, to));
+        float kept = size > 0 && length > longest ? (float) (longest / length) : 1;
+        float stretch = kept * (float) wanted;
         if (tensor.shape().size() > 1) {
             int columns = (tensor.end() - tensor.begin()) / tensor.shape().get(0);
             int cutOff = Math.floorMod(
@@ -112,26 +124,45 @@ final class Spectral extends SynchronousRule {
         }
         for (int i = from; i < to; i++) {
             next[i] = quorum[i] + stretch * next[i];
+            velocity[i] *= kept;
         }
     }
 
     /** Only that part of the cosine counts which exceeds twice what chance would give. */
-    private static float hurry(float[] move, float[] velocity, int from, int to) {
+    private static double hurry(float[] move, float[] velocity, int from, int to, double evenness) {
         Sums sums = Sums.of(move.length);
         double norms = Math.sqrt(sums.dot(move, move, from, to) * sums.dot(velocity, velocity, from, to));
         double cosine = sums.dot(move, velocity, from, to) / norms - 2 / Math.sqrt(to - from);
-        return cosine > 0 ? (float) StrictMath.exp(HURRY * cosine) : 1;
+        return cosine > 0 ? StrictMath.exp(HURRY * evenness * cosine) : 1;
     }
 
-    private static float stretch(Slice slice, int from, int to) {
-        Sums sums = Sums.of(slice.length());
-        float[] quorum = slice.state().quorum().hostValues();
-        int agents = slice.agents().size();
-        double own = 0;
-        for (Vector agent : slice.agents()) {
-            own += sums.squaredDistance(agent.hostValues(), quorum, from, to) / agents;
+    /**
+     * The agents' own moves in a part of a tensor.
+     *
+     * @param meanSquare of their lengths
+     * @param evenness in (0, 1], among the agents that have used the tensor
+     */
+    private record Moves(double meanSquare, double evenness) {
+        static Moves of(Slice slice, int from, int to) {
+            Sums sums = Sums.of(slice.length());
+            float[] quorum = slice.state().quorum().hostValues();
+            double squares = 0;
+            double inverses = 0;
+            double moved = 0;
+            for (Vector agent : slice.agents()) {
+                double square = sums.squaredDistance(agent.hostValues(), quorum, from, to);
+                if (square > 0) {
+                    squares += square;
+                    inverses += 1 / square;
+                    moved++;
+                }
+            }
+            return new Moves(squares / slice.agents().size(), moved > 0 ? moved * moved / (squares * inverses) : 1);
         }
-        double common = sums.squaredDistance(slice.centre().hostValues(), quorum, from, to);
-        return common > 0 ? (float) Math.sqrt(Math.min(agents, own / common)) : 1;
+
+        /** @param common the squared length of the mean move */
+        double stretch(double common, int agents) {
+            return common > 0 ? Math.sqrt(Math.max(1, Math.min(agents, evenness * meanSquare / common))) : 1;
+        }
     }
 }

@@ -25,7 +25,6 @@ import org.quorumsgd.coupling.Judgement;
 import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.measure.UpdateAlignment;
-import org.quorumsgd.optimise.GradientClip;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.rule.CouplingRule;
@@ -185,10 +184,7 @@ public final class QuorumLoop implements TrainingLoop {
                 exchange ? commonRate * rules.velocityGain() : 0,
                 factors,
                 isWhole || (exchange && rules.rule().beginsAtQuorum()),
-                round.clipNorm().isEmpty()
-                        ? null
-                        : new RoundPlan.Steered(
-                                statistics(), new GradientClip(round.clipNorm().getAsDouble())),
+                round.isSteered() ? statistics() : null,
                 rules.delay().of(step(), round.steps()));
         CommonSignal signal = new CommonSignal(quorum(), common.velocity());
         reports = List.of();
@@ -224,8 +220,7 @@ public final class QuorumLoop implements TrainingLoop {
                 pace,
                 state.rounds(),
                 localSteps,
-                next.stream().mapToDouble(AgentReport::trainLoss).toArray(),
-                meanOf(next, AgentReport::gradientNorm));
+                next.stream().mapToDouble(AgentReport::trainLoss).toArray());
         List<List<AgentReport>> members = groups.split(next);
         GroupRound.Shared shared = new GroupRound.Shared(
                 ensemble.store(),

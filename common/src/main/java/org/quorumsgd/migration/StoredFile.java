@@ -59,11 +59,19 @@ public enum StoredFile {
     private Consumer<ObjectNode> step(int from) {
         return switch (this + " " + from) {
             case "MANIFEST 1" -> ManifestMigration::nameQuirks;
+            case "CHECKPOINT 5" -> StoredFile::dropClipping;
             case "PREPARATION 1" -> StoredFile::nameTransforms;
             case "PREPARATION 2" -> StoredFile::roundLabelScaling;
 
             default -> root -> {};
         };
+    }
+
+    /** Steered rounds remembered a gradient norm, at twice which they clipped. */
+    private static void dropClipping(ObjectNode checkpoint) {
+        if (checkpoint.at("/pace/steering") instanceof ObjectNode steering) {
+            steering.remove("gradient_norm");
+        }
     }
 
     /** Columns with categories were one-hot encoded, and the others standardized. */

@@ -80,8 +80,7 @@ public record CheckpointState(
             SteeringNumbers steering) {}
 
     /** What the rule {@code steered} remembers. */
-    public record SteeringNumbers(
-            double length, double bestLoss, double bestVariance, double momentumShare, double gradientNorm) {}
+    public record SteeringNumbers(double length, double bestLoss, double bestVariance, double momentumShare) {}
 
     public CheckpointState {
         plateaus = List.copyOf(plateaus);

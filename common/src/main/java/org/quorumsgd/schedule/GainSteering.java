@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * root mean square distance from their centre exceeds {@code wide} times its norm, the next round's length and the
  * factor fall in proportion. To keep the limit of rounds, the remaining ones may still take the whole period.
  *
- * @param byLoss gives the lengths and the clipping; its share of the momentum is the share of the factor
+ * @param byLoss gives the lengths; its share of the momentum is the share of the factor
  * @param couplingRate the learning rate for which the gain is given
  * @param largestFactor at least 1
  * @param wide the distance from the centre, as a share of its norm, beyond which the agents are too far apart
@@ -50,7 +50,7 @@ public record GainSteering(Steering byLoss, double couplingRate, double largestF
     @Override
     public Round decide(int rounds, Pace pace) {
         Round round = byLoss.decide(rounds, pace);
-        return new Round(round.steps(), round.pull(), round.clipNorm(), factor(pace), OptionalDouble.of(couplingRate));
+        return new Round(round.steps(), round.pull(), true, factor(pace), OptionalDouble.of(couplingRate));
     }
 
     @Override
@@ -63,14 +63,12 @@ public record GainSteering(Steering byLoss, double couplingRate, double largestF
     }
 
     @Override
-    public Pace afterSteps(Pace pace, int rounds, int steps, double[] losses, double gradientNorm) {
+    public Pace afterSteps(Pace pace, int rounds, int steps, double[] losses) {
         boolean isEarly = pace.step() + steps < Math.min(EARLY_STEPS, byLoss.steps() / 10);
         return pace.with(byLoss.after(
                 Steering.State.of(pace),
                 rounds,
-                steps,
                 losses,
-                gradientNorm,
                 isEarly ? Double.POSITIVE_INFINITY : Math.min(SHORTEST, byLoss.settledLength()),
                 SETBACK));
     }
@@ -89,11 +87,7 @@ public record GainSteering(Steering byLoss, double couplingRate, double largestF
             share = lowered > 1 ? (lowered - 1) / (largestFactor - 1) : 0;
         }
         return pace.with(new Steering.State(
-                        Math.min(state.length(), length),
-                        state.bestLoss(),
-                        state.bestVariance(),
-                        share,
-                        state.gradientNorm()))
+                        Math.min(state.length(), length), state.bestLoss(), state.bestVariance(), share))
                 .after(steps, spread);
     }
 

@@ -62,7 +62,7 @@ public final class Pacing implements RoundRule {
 
     @Override
     public Round decide(int done, Pace pace) {
-        return new Round(steps(done, pace), OptionalDouble.of(pull(done, pace)), OptionalDouble.empty());
+        return new Round(steps(done, pace), OptionalDouble.of(pull(done, pace)), false);
     }
 
     /** Returns the local steps of the round that follows so many others. It leaves at least one for each later round. */

@@ -54,6 +54,6 @@ public record Period(int localSteps, long singleSteps, int roundsPerExchange) im
 
     @Override
     public Round decide(int rounds, Pace pace) {
-        return new Round(at(rounds), OptionalDouble.empty(), OptionalDouble.empty());
+        return new Round(at(rounds), OptionalDouble.empty(), false);
     }
 }

@@ -11,7 +11,7 @@ import org.quorumsgd.rule.Round;
  * <p>The factor begins at 0.5 and stays at least 0.05. For {@code spectral} it is at most sqrt(p / 2), which SGD's
  * momentum m raises by 1 / (1 - m), because the agents step without that momentum.
  *
- * @param byLoss gives the lengths, the clipping and the setbacks; its share of the momentum holds the share of the largest factor
+ * @param byLoss gives the lengths and the setbacks; its share of the momentum holds the share of the largest factor
  */
 public record RateSteering(Steering byLoss, double peakRate, double largestFactor) implements RoundRule {
     private static final double WIDE = 0.1;
@@ -25,7 +25,7 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
     @Override
     public Round decide(int rounds, Pace pace) {
         Round round = byLoss.decide(rounds, pace);
-        return new Round(round.steps(), round.pull(), round.clipNorm(), factor(pace), OptionalDouble.empty());
+        return new Round(round.steps(), round.pull(), true, factor(pace), OptionalDouble.empty());
     }
 
     @Override
@@ -38,8 +38,8 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
     }
 
     @Override
-    public Pace afterSteps(Pace pace, int rounds, int steps, double[] losses, double gradientNorm) {
-        Steering.State next = byLoss.after(Steering.State.of(pace), rounds, steps, losses, gradientNorm, 0, SETBACK);
+    public Pace afterSteps(Pace pace, int rounds, int steps, double[] losses) {
+        Steering.State next = byLoss.after(Steering.State.of(pace), rounds, losses, 0, SETBACK);
         // A loss may rise by design, so only the spread takes the factor far down.
         double lowered = Math.max(factor(pace) / SETBACK, Math.min(factor(pace), FIRST_FACTOR / FASTEST_GROWTH));
         return with(pace, next, next.momentumShare() == 0 ? lowered : factor(pace));
@@ -54,8 +54,7 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
 
     private Pace with(Pace pace, Steering.State state, double factor) {
         double share = Math.min(1, Math.max(LEAST_FACTOR, factor) / largestFactor);
-        return pace.with(new Steering.State(
-                state.length(), state.bestLoss(), state.bestVariance(), share, state.gradientNorm()));
+        return pace.with(new Steering.State(state.length(), state.bestLoss(), state.bestVariance(), share));
     }
 
     @Override

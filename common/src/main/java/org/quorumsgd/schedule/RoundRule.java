@@ -9,22 +9,21 @@ public interface RoundRule {
      * What is decided of a round.
      *
      * @param pull the factor of the outer step; absent with a fixed period
-     * @param clipNorm at which the agents clip their gradients; absent unless the round is steered
+     * @param isSteered whether the agents share their running statistics, and their optimisers follow the exchange
      * @param rateFactor multiplies the agents' learning rate
      * @param couplingRate multiplies the gain, in place of the agents' current learning rate
      */
-    record Round(
-            int steps, OptionalDouble pull, OptionalDouble clipNorm, double rateFactor, OptionalDouble couplingRate) {
-        Round(int steps, OptionalDouble pull, OptionalDouble clipNorm) {
-            this(steps, pull, clipNorm, 1, OptionalDouble.empty());
+    record Round(int steps, OptionalDouble pull, boolean isSteered, double rateFactor, OptionalDouble couplingRate) {
+        Round(int steps, OptionalDouble pull, boolean isSteered) {
+            this(steps, pull, isSteered, 1, OptionalDouble.empty());
         }
     }
 
     /** Returns the round that follows so many others. */
     Round decide(int rounds, Pace pace);
 
-    /** Takes each agent's mean loss and their mean gradient norm, before the round's exchange. */
-    default Pace afterSteps(Pace pace, int rounds, int steps, double[] losses, double gradientNorm) {
+    /** Takes each agent's mean loss before the round's exchange. */
+    default Pace afterSteps(Pace pace, int rounds, int steps, double[] losses) {
         return pace;
     }
 

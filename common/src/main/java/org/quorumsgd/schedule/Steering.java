@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import java.util.stream.DoubleStream;
 
 /**
- * Steers the length of the rounds, the outer momentum and the clipping of gradients by the agents' training losses: {@code coupling.period-rule =
+ * Steers the length of the rounds and the outer momentum by the agents' training losses: {@code coupling.period-rule =
  * steered}. It reads computed values only, so the same run always takes the same rounds.
  *
  * <p>Rounds begin with 2 steps. After a round with the lowest loss so far, the length h becomes 1.25 h + 0.5, and a
@@ -14,7 +14,7 @@ import java.util.stream.DoubleStream;
  *
  * @param steps the local steps of the whole run, which the last round completes exactly
  * @param longest H, the most steps of a round
- * @param agents p; a single agent has nobody to drift from, so its rounds have H steps and its gradients stay as they are
+ * @param agents p; a single agent has nobody to drift from, so its rounds have H steps
  * @param mostRounds a round is shorter than H only while the run can still end within so many
  */
 public record Steering(long steps, int longest, int agents, long mostRounds) implements RoundRule {
@@ -26,10 +26,7 @@ public record Steering(long steps, int longest, int agents, long mostRounds) imp
     private static final double DRIFT = 0.2;
 
     private static final double MOMENTUM_RISE = 0.15;
-    /** Times the usual gradient norm. An agent's minibatch is noisier than the whole batch for which the learning rate was chosen. */
-    private static final double CLIP = 2;
-    /** The weight of one step in the usual gradient norm. */
-    private static final double NORM_WEIGHT = 0.01;
+
     /** A run may always have so many rounds. */
     private static final long FREE_ROUNDS = 100;
     /** A longer one has at most one in so many steps, unless H is smaller. */
@@ -42,11 +39,9 @@ public record Steering(long steps, int longest, int agents, long mostRounds) imp
      * @param bestLoss the lowest mean training loss of a round; not used before the first
      * @param bestVariance its squared standard error
      * @param momentumShare of the configured outer momentum, in [0, 1]
-     * @param gradientNorm the moving average of the agents' gradient norms; 0 while there is none
      */
-    public record State(
-            double length, double bestLoss, double bestVariance, double momentumShare, double gradientNorm) {
-        public static final State START = new State(SHORTEST, 0, 0, 0, 0);
+    public record State(double length, double bestLoss, double bestVariance, double momentumShare) {
+        public static final State START = new State(SHORTEST, 0, 0, 0);
 
         static State of(Pace pace) {
             return Objects.requireNonNullElse(pace.steering(), START);
@@ -70,13 +65,12 @@ public record Steering(long steps, int longest, int agents, long mostRounds) imp
 
     @Override
     public Round decide(int rounds, Pace pace) {
-        State state = State.of(pace);
-        return new Round(next(rounds, pace.step(), state), OptionalDouble.of(1), OptionalDouble.of(clipNorm(state)));
+        return new Round(next(rounds, pace.step(), State.of(pace)), OptionalDouble.of(1), true);
     }
 
     @Override
-    public Pace afterSteps(Pace pace, int rounds, int localSteps, double[] losses, double gradientNorm) {
-        return pace.with(after(State.of(pace), rounds, localSteps, losses, gradientNorm));
+    public Pace afterSteps(Pace pace, int rounds, int localSteps, double[] losses) {
+        return pace.with(after(State.of(pace), rounds, losses));
     }
 
     @Override
@@ -102,14 +96,9 @@ public record Steering(long steps, int longest, int agents, long mostRounds) imp
         long all = rounds;
         long done = step;
         for (double length = state.length; done < steps && length < longest; length = grown(length)) {
-            done += next(all++, done, new State(length, 0, 0, 0, 0));
+            done += next(all++, done, new State(length, 0, 0, 0));
         }
         return all + (Math.max(0, steps - done) + longest - 1) / longest;
-    }
-
-    /** Returns the norm at which the agents clip their gradients in the next round; infinite for none. */
-    public double clipNorm(State state) {
-        return agents > 1 && state.gradientNorm > 0 ? CLIP * state.gradientNorm : Double.POSITIVE_INFINITY;
     }
 
     /**
@@ -117,10 +106,9 @@ public record Steering(long steps, int longest, int agents, long mostRounds) imp
      *
      * @param rounds those before it
      * @param losses each agent's mean training loss in it, finite and in agent order
-     * @param gradientNorm the mean norm of all its gradients before clipping
      */
-    public State after(State state, long rounds, int localSteps, double[] losses, double gradientNorm) {
-        return after(state, rounds, localSteps, losses, gradientNorm, settledLength(), SETBACK);
+    public State after(State state, long rounds, double[] losses) {
+        return after(state, rounds, losses, settledLength(), SETBACK);
     }
 
     double settledLength() {
@@ -131,32 +119,23 @@ public record Steering(long steps, int longest, int agents, long mostRounds) imp
      * @param settled the length from which the momentum rises
      * @param setback in standard errors
      */
-    State after(
-            State state,
-            long rounds,
-            int localSteps,
-            double[] losses,
-            double gradientNorm,
-            double settled,
-            double setback) {
+    State after(State state, long rounds, double[] losses, double settled, double setback) {
         double loss = sum(DoubleStream.of(losses)) / agents;
         double variance = sum(DoubleStream.of(losses).map(each -> (each - loss) * (each - loss)))
                 / Math.max(1, agents - 1)
                 / agents;
-        double weight = Math.max(1.0 / (rounds + 1), 1 - StrictMath.pow(1 - NORM_WEIGHT, localSteps));
-        double norm = state.gradientNorm + weight * (Math.min(gradientNorm, clipNorm(state)) - state.gradientNorm);
+
         if (rounds > 0 && loss > state.bestLoss + setback * Math.sqrt(variance + state.bestVariance)) {
             return new State(
                     Math.max(SHORTEST, state.length / 2),
                     state.bestLoss + DRIFT * (loss - state.bestLoss),
                     state.bestVariance,
-                    0,
-                    norm);
+                    0);
         }
         double share = state.length >= settled ? Math.min(1, state.momentumShare + MOMENTUM_RISE) : state.momentumShare;
         return rounds == 0 || loss < state.bestLoss
-                ? new State(grown(state.length), loss, variance, share, norm)
-                : new State(state.length, state.bestLoss, state.bestVariance, share, norm);
+                ? new State(grown(state.length), loss, variance, share)
+                : new State(state.length, state.bestLoss, state.bestVariance, share);
     }
 
     private double grown(double length) {

@@ -94,6 +94,32 @@ final class SpectralTest {
     }
 
     @Test
+    void theLongMoveOfOneAgentIsNeitherStretchedNorHurried() {
+        float[][] agents = new float[8][100];
+        Stream.of(agents).forEach(agent -> Arrays.fill(agent, -0.01f));
+        Arrays.fill(agents[0], 8.07f);
+        float[] velocity = new float[100];
+        Arrays.fill(velocity, 1);
+
+        QuorumState next =
+                next(List.of(new Tensor("bias", List.of(100), 0, 100, false)), 0, HeapVector.owning(velocity), agents);
+
+        assertThat(next.quorum().hostValues()[0]).isCloseTo(1.6f + 0.36f, within(1e-3f));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 1, 1.6", "10, 4, 5", "10, 7, 7"})
+    void aMoveIsAtMostHalfOfTheTensorOrAnAgentsOwn(float start, float move, float expected) {
+        QuorumState state = new QuorumState(HeapVector.of(start), HeapVector.zeros(1));
+
+        QuorumState next =
+                next(List.of(new Tensor("bias", List.of(1), 0, 1, false)), 0, state, new float[] {start + move});
+
+        assertThat(next.quorum().hostValues()[0]).isCloseTo(start + expected, within(1e-5f));
+        assertThat(next.rate().hostValues()[0]).isCloseTo(expected / 1.6f, within(1e-5f));
+    }
+
+    @Test
     void onlyTheWholeRowsInASliceAreFlattened() {
         float[] move = noise(2 + 3 * 4 + 1);
         float[] expected = move.clone();
@@ -125,6 +151,10 @@ final class SpectralTest {
 
     /** Returns the state after a round that began at the origin. */
     private static QuorumState next(List<Tensor> tensors, int begin, Vector velocity, float[]... positions) {
+        return next(tensors, begin, new QuorumState(velocity.zeros(), velocity), positions);
+    }
+
+    private static QuorumState next(List<Tensor> tensors, int begin, QuorumState state, float[]... positions) {
         SynchronousRule rule =
                 SynchronousRule.of(ConfigurationLoader.fromText("algorithm = spectral", "test", List.of()));
         List<Vector> agents =
@@ -133,8 +163,7 @@ final class SpectralTest {
         agents.forEach(agent -> centre.axpy(1f / agents.size(), agent));
         Round round = (Round) Proxy.newProxyInstance(
                 Round.class.getClassLoader(), new Class<?>[] {Round.class}, (any, method, arguments) -> tensors);
-        return rule.update(round)
-                .next(new Slice(begin, agents, centre, centre.zeros(), new QuorumState(centre.zeros(), velocity)));
+        return rule.update(round).next(new Slice(begin, agents, centre, centre.zeros(), state));
     }
 
     private float[] noise(int length) {

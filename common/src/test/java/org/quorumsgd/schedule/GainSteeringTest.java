@@ -41,7 +41,7 @@ final class GainSteeringTest {
         for (int i = 0; i < count; i++, rounds++) {
             int steps = rule.decide(rounds, pace).steps();
             double[] losses = {-rounds, -rounds, -rounds, -rounds};
-            pace = rule.afterExchange(rule.afterSteps(pace, rounds, steps, losses, 1), steps, distance * distance, 1);
+            pace = rule.afterExchange(rule.afterSteps(pace, rounds, steps, losses), steps, distance * distance, 1);
         }
         return rule.decide(rounds, pace);
     }

@@ -16,7 +16,7 @@ final class RateSteeringTest {
     private double round(double distanceAtPeak, double shareOfPeak, double loss) {
         double distance =
                 distanceAtPeak * shareOfPeak * rule.decide(rounds, pace).rateFactor();
-        pace = rule.afterSteps(pace, rounds++, 5, new double[] {loss - 0.01, loss + 0.01}, 1);
+        pace = rule.afterSteps(pace, rounds++, 5, new double[] {loss - 0.01, loss + 0.01});
         pace = rule.afterExchange(pace, 5, distance * distance, 1, 0.01 * shareOfPeak);
         return rule.decide(rounds, pace).rateFactor();
     }

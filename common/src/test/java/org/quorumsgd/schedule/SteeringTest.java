@@ -19,7 +19,7 @@ final class SteeringTest {
         for (long step = 0, round = 0; round < steering.rounds(round, step, state); round++) {
             int length = steering.next(round, step, state);
             double mean = loss.applyAsDouble(round);
-            state = steering.after(state, round, length, new double[] {mean - 0.01, mean + 0.01}, 1);
+            state = steering.after(state, round, new double[] {mean - 0.01, mean + 0.01});
             step += length;
             lengths.add(length);
             states.add(state);
@@ -70,15 +70,7 @@ final class SteeringTest {
     }
 
     @Test
-    void gradientsAreClippedAtTwiceTheirUsualNormUnlessThereIsOneAgent() {
-        Steering two = new Steering(100, 10, 2);
-        State usual = two.after(State.START, 0, 2, new double[] {1, 1}, 3);
-        assertThat(two.clipNorm(State.START)).isInfinite();
-        assertThat(two.clipNorm(usual)).isEqualTo(6);
-        assertThat(two.clipNorm(two.after(usual, 1, 2, new double[] {1, 1}, 1e9)))
-                .isEqualTo(9);
-        Steering one = new Steering(25, 10, 1);
-        assertThat(one.clipNorm(usual)).isInfinite();
-        assertThat(lengths(one, round -> round)).containsExactly(10, 10, 5);
+    void theRoundsOfOneAgentHaveTheWholePeriod() {
+        assertThat(lengths(new Steering(25, 10, 1), round -> round)).containsExactly(10, 10, 5);
     }
 }

@@ -83,11 +83,7 @@ final class LoopStateFormat {
                 own == null
                         ? null
                         : new CheckpointState.SteeringNumbers(
-                                own.length(),
-                                own.bestLoss(),
-                                own.bestVariance(),
-                                own.momentumShare(),
-                                own.gradientNorm()));
+                                own.length(), own.bestLoss(), own.bestVariance(), own.momentumShare()));
     }
 
     /** @param vectors by the names of their files */
@@ -145,11 +141,6 @@ final class LoopStateFormat {
                 pace.spreadSum(),
                 own == null
                         ? null
-                        : new Steering.State(
-                                own.length(),
-                                own.bestLoss(),
-                                own.bestVariance(),
-                                own.momentumShare(),
-                                own.gradientNorm()));
+                        : new Steering.State(own.length(), own.bestLoss(), own.bestVariance(), own.momentumShare()));
     }
 }

@@ -68,7 +68,10 @@ public final class TableOpener {
                     .forEach((name, doubt) -> problems.add(doubt.problem(name, name.equals(label))));
             problems.throwIfAny();
         }
-        reading = expandsStructs() ? opened.reading().withFieldsOf(table.schema()) : opened.reading();
+        StructType stored = opened.raw().schema();
+        earlier.ifPresent(before -> Numbering.requireAsIn(before, stored, opened.reading()));
+        reading = (expandsStructs() ? opened.reading().withFieldsOf(table.schema()) : opened.reading())
+                .withNumberingsOf(stored);
         notes.addAll(opened.notes());
         String[] indices =
                 indices(session).stream().filter(name -> !isNamed(name)).toArray(String[]::new);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -37,6 +38,7 @@ import org.quorumsgd.values.WrittenForm;
  * @param zone the time zone of times that name none
  * @param columns the columns that the run uses
  * @param fields the full names of all fields of the structs among the columns, used or not
+ * @param numberings of the columns that hold the numbers of categories
  */
 public record TableReading(
         int format,
@@ -45,7 +47,8 @@ public record TableReading(
         boolean decimalComma,
         String zone,
         List<ColumnReading> columns,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> fields)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> fields,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Numbering> numberings)
         implements Serializable {
     /** The name of the file in a run directory. */
     public static final String NAME = "reading.json";
@@ -57,6 +60,7 @@ public record TableReading(
         zone = ZoneId.of(zone).getId();
         columns = List.copyOf(columns);
         fields = List.copyOf(Objects.requireNonNullElse(fields, List.of()));
+        numberings = new TreeMap<>(Objects.requireNonNullElse(numberings, Map.of()));
     }
 
     public TableReading(
@@ -66,7 +70,7 @@ public record TableReading(
             boolean decimalComma,
             String zone,
             List<ColumnReading> columns) {
-        this(format, separator, header, decimalComma, zone, columns, List.of());
+        this(format, separator, header, decimalComma, zone, columns, List.of(), Map.of());
     }
 
     /**
@@ -131,13 +135,20 @@ public record TableReading(
     }
 
     TableReading withColumns(List<ColumnReading> others) {
-        return new TableReading(format, separator, header, decimalComma, zone, others, fields);
+        return new TableReading(format, separator, header, decimalComma, zone, others, fields, numberings);
     }
 
     /** Records the fields of the structs, so that a served model can tell an unused field from one that the table never had. */
     TableReading withFieldsOf(StructType schema) {
         List<String> all = StructFields.names(schema, name -> of(name).isPresent());
-        return all.isEmpty() ? this : new TableReading(format, separator, header, decimalComma, zone, columns, all);
+        return all.isEmpty()
+                ? this
+                : new TableReading(format, separator, header, decimalComma, zone, columns, all, numberings);
+    }
+
+    TableReading withNumberingsOf(StructType schema) {
+        return new TableReading(
+                format, separator, header, decimalComma, zone, columns, fields, Numbering.of(schema, this));
     }
 
     /** Returns the reading of all other columns. */
@@ -148,7 +159,7 @@ public record TableReading(
     }
 
     TableReading inZone(String other) {
-        return new TableReading(format, separator, header, decimalComma, other, columns, fields);
+        return new TableReading(format, separator, header, decimalComma, other, columns, fields, numberings);
     }
 
     /** Returns the same reading for the table that it was detected in, whose texts need no trimming. */

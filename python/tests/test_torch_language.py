@@ -411,7 +411,7 @@ def test_padded_token_ids_lose_their_padding(tmp_path):
 
 def test_a_long_prompt_gets_its_whole_answer(tmp_path):
     asked, answers = questions(480, 0, (3, 45))
-    agent = tuned(tmp_path, {"text": prompted(asked), "label": answers}, tokenizer(truncation_side="left"))
+    agent = tuned(tmp_path, {"text": prompted(asked), "label": answers}, tokenizer())
 
     for lengths in ((35, 45), (28, 28), (20, 25)):
         new, wanted = questions(9, 2, lengths)

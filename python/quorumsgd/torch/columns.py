@@ -7,9 +7,30 @@ import pyarrow as pa
 import torch
 
 from quorumsgd.torch import nullable
+from quorumsgd.torch.rejection import RejectedError
 
 # In the shape of a column: its arrays at this depth differ in length, or some are null.
 RAGGED = -1
+
+
+def of(batch: pa.RecordBatch, name: str, device: torch.device, shape: Sequence[int] | None) -> Any:
+    """Returns the `values` of a column."""
+    try:
+        return values(batch.column(name), device, shape)
+    except OverflowError:
+        expected = "at most 64 bits; cast it to a string or a double"
+        raise RejectedError(f"column {name}", "a whole decimal beyond int64", expected) from None
+
+
+def with_float_decimals(batch: pa.RecordBatch) -> pa.RecordBatch:
+    """Gives whole decimals a fraction, so that their `values` are floats."""
+
+    def widened(kind: pa.DataType) -> pa.DataType:
+        if pa.types.is_list(kind):
+            return pa.list_(kind.value_field.with_type(widened(kind.value_type)))
+        return pa.decimal256(kind.precision + 1, 1) if pa.types.is_decimal(kind) and not kind.scale else kind
+
+    return pa.RecordBatch.from_arrays([each.cast(widened(each.type)) for each in batch.columns], batch.schema.names)
 
 
 def values(column: pa.Array, device: torch.device, shape: Sequence[int] | None) -> Any:
@@ -24,6 +45,11 @@ def values(column: pa.Array, device: torch.device, shape: Sequence[int] | None) 
         return [_with_dicts(each, kind) for each in plain] if _has_map(kind) else plain
     if pa.types.is_list(kind):
         return _arrays(column, device, shape)
+    if pa.types.is_decimal(kind) and not kind.scale:
+        try:
+            return values(column.cast(pa.int64()), device, shape)
+        except pa.ArrowInvalid:
+            raise OverflowError from None
     if pa.types.is_decimal(kind) or (column.null_count and shape is None):
         column = column.cast(pa.float32(), safe=False)
     elif column.null_count and not pa.types.is_floating(kind):

@@ -5,9 +5,11 @@ import math
 import sys
 import traceback
 from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
 import torch
 from torch import Tensor
+from torch.utils._pytree import tree_leaves
 
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.network import Network
@@ -16,19 +18,27 @@ from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
 
 
+class Sums(NamedTuple):
+    """The loss is a sum over the labels, whose `weight` is their number. Rows whose label is ignored do not count."""
+
+    loss: float
+    # The wrong predictions; -1 if there are no classes.
+    errors: int
+    rows: int
+    weight: float
+
+
 @torch.no_grad()
 def sums(
-    network: Network, table: Table, batch_size: int, key: int, notes: Notes | None = None
-) -> tuple[float, int, int]:
-    """Returns the sum of the rows' losses, the wrong predictions (-1 if there are no classes) and the rows.
-
-    Rows whose label is ignored do not count. The parts of the loss are added to `notes`.
-    """
+    network: Network, table: Table, batch_size: int, key: int, notes: Notes | None = None, *, is_complete: bool = False
+) -> Sums:
+    """The parts of the loss are added to `notes`. Rows that must be complete may not make it NaN by a missing value."""
     seed_all(key, network.device)
-    total, errors, counted = 0.0, 0, 0
+    total, errors, counted, weights = 0.0, 0, 0, 0.0
     with network.unchanged():
         for batch in _Minibatches(network, table, batch_size, key):
-            loss, count = network.loss(batch).item(), batch.size
+            mean, terms = network.counted_loss(batch, watches=network.counts_labels)
+            loss, count = mean.item(), batch.size
             if math.isnan(loss):
                 loss = network.defined_loss(batch._fresh())
                 count = count if loss else 0
@@ -41,11 +51,21 @@ def sums(
                 known = (labels >= 0) & (labels < scores.shape[1]) & (labels != network.ignored_label)
                 errors += int(((scores.argmax(1) != labels) & known).sum())
                 count = int(known.sum())
-            if notes and count:
-                notes.add(parts, count)
-            total += loss * count if count else 0
-            counted += count
-    return total, -1 if network.label is None and len(table) else errors, counted
+            weight = sum(each.labels.item() for each in terms) / len(terms) if terms and count else count
+            if is_complete and weight and math.isnan(loss):
+                _require_values(batch)
+            if notes and weight:
+                notes.add(parts, weight)
+            total += loss * weight if weight else 0
+            counted, weights = counted + (count if weight else 0), weights + weight
+    return Sums(total, -1 if network.label is None and len(table) else errors, counted, weights)
+
+
+def _require_values(rows: Rows) -> None:
+    for name in sorted(rows._read & set(rows.arrow.schema.names)):
+        if any(isinstance(each, Tensor) and each.isnan().any() for each in tree_leaves(rows._fresh()[name])):
+            expected = "a value in each of them, or a loss that leaves such rows out"
+            raise RejectedError(f"column {name}", "missing in a validation row, whose loss is NaN", expected)
 
 
 @torch.no_grad()

@@ -33,6 +33,8 @@ class Layout(_RequiredLayout, total=False):
     ignoredLabel: int | None
     directions: list[Direction] | None
     scalesLoss: bool
+    countedTerms: int
+    integers: list[str] | None
     blueprint: str | None
     derivedColumns: list[str]
     requirements: list[str]
@@ -41,6 +43,8 @@ class Layout(_RequiredLayout, total=False):
     zeroBatchIndex: bool
     ignoresSftArguments: bool
     plainTexts: bool
+    cutsPromptEnd: bool
+    floatDecimals: bool
 
 
 class DeviceMemory(TypedDict):
@@ -88,6 +92,7 @@ class Findings(TypedDict):
     hasParts: bool
     metricNames: list[str] | None
     traits: dict[str, Any]
+    synchronizedNorm: str | None
     embeddings: list[str]
     warnings: list[str]
     fingerprint: Fingerprint

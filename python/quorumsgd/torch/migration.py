@@ -19,6 +19,8 @@ _FIELDS: Final[dict[str, tuple[int, bool | None]]] = {
     "zeroBatchIndex": (6, True),
     "ignoresSftArguments": (7, True),
     "plainTexts": (7, True),
+    "cutsPromptEnd": (8, True),
+    "floatDecimals": (8, True),
 }
 # Marks an optimiser's state whose groups have their own rates.
 OWN_RATES: Final = "own_rates"

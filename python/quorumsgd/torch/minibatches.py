@@ -82,7 +82,7 @@ class Minibatches:
             for name in self._last._read:
                 column, shape = gathered.column(name), shapes.get(name, ())
                 if columns.is_numeric(column.type) and columns.RAGGED not in shape:
-                    values = columns.values(column, self._network.device, shape)
+                    values = columns.of(gathered, name, self._network.device, shape)
                     if type(values) is Tensor:  # With a null, the type depends on the minibatch.
                         found[name] = torch.split_copy(values, size)  # type: ignore[func-returns-value, assignment]
         return found

@@ -3,7 +3,7 @@
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from functools import partial
 from operator import attrgetter
 from typing import Any
@@ -12,11 +12,13 @@ import pyarrow as pa
 import torch
 from torch import Tensor
 
-from quorumsgd.torch import determinism, state
+from quorumsgd.torch import columns, determinism, label_counts, state
 from quorumsgd.torch.definition import Definition, seed_all
 from quorumsgd.torch.embeddings import Embeddings
 from quorumsgd.torch.empty_means import EmptyMeans
+from quorumsgd.torch.extras import Extras
 from quorumsgd.torch.guard import WriteGuard, changed_parameter
+from quorumsgd.torch.label_counts import Balance, CrossEntropies, Term
 from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.loss_scale import LossScale
 from quorumsgd.torch.notes import Notes, numbers_of
@@ -47,6 +49,14 @@ class Network:
         self.shapes: dict[str, list[int]] | None = layout["shapes"]
         self.preparer = Preparer(definition.prepare, self.shapes, processes) if definition.prepare else None
         self.scales_loss = bool(layout.get("scalesLoss"))
+        self.extras = Extras(layout)
+        self.counts_labels = bool(layout.get("countedTerms"))
+        # The only agent of a run weighs its minibatches as a plain loop does.
+        self.is_alone = True
+        self._balance: Balance | None = None
+        self._weight: Tensor | None = None
+        self._label_count: Any = None
+        self._float_decimals = bool(layout.get("floatDecimals"))
         self.notes = Notes()
         self.embeddings: Embeddings | None = None
         # The other numbers that the last call of the loss has returned; None if it returns no dict.
@@ -61,7 +71,7 @@ class Network:
             self._named[name].requires_grad_(False)
         self._shapes = [tensor["shape"] for tensor in layout["parameters"]]
         self._buffer_shapes = [tensor["shape"] for tensor in layout["buffers"]]
-        changing = [tensor["name"] for tensor in layout["buffers"]]
+        self._changing = changing = [tensor["name"] for tensor in layout["buffers"]]
         self._buffers = [self._place(name) for name in changing]
         persistent = self.module.state_dict()
         self._constants = {
@@ -87,6 +97,8 @@ class Network:
 
     def rows(self, batch: pa.RecordBatch | Section, step: int = 0, key: int = 0, training: bool = False) -> Rows:
         """Returns rows whose preparation has begun. `key` seeds it."""
+        if self._float_decimals:
+            batch = columns.with_float_decimals(batch)
         rows = Rows(batch, self.device, step, self.shapes)
         rows.training = training
         rows._prepared = self.preparer.start(rows.arrow, step, key, training) if self.preparer else None
@@ -141,9 +153,10 @@ class Network:
 
     def reset_buffers(self) -> None:
         """Undoes what a pass has changed, so that every minibatch meets the module that is delivered."""
-        for place, view in zip(self._buffers, _views(self._loaded, self._buffer_shapes), strict=True):
+        views = _views(self._loaded, self._buffer_shapes)
+        for name, place, view in zip(self._changing, self._buffers, views, strict=True):
             buffer = getattr(*place).detach()
-            buffer.copy_(view if buffer.is_floating_point() else view.round())
+            buffer.copy_(view if buffer.is_floating_point() else self.extras.integers(name, view, self._loaded.values))
 
     @torch.no_grad()
     def settled(self, parameters: Flat, buffers: Flat, sample: pa.RecordBatch) -> Flat:
@@ -207,7 +220,7 @@ class Network:
         return sum(self.defined_loss(part) * part.size for part in self._micro_batches(rows)) / rows.size
 
     def _scaled_backward(self, rows: Rows, key: int) -> Tensor:
-        scale = LossScale(self._loaded.values[sum(map(math.prod, self._buffer_shapes)) :])
+        scale = LossScale(self.extras.loss_scale(self._loaded.values))
         while not scale.accepts(loss := self.backward(rows, key, scale.factor), self.parameters):
             self._undo(rows)
         return loss
@@ -235,13 +248,16 @@ class Network:
                     "model() to decide what is trained; detach() leaves a trained one out of some steps",
                 )
         self._take_gradients(gradient)
-        for place, view in zip(self._buffers, _views(buffers, self._buffer_shapes), strict=True):
+        gradient.weight = self._weight
+        if self._balance:
+            self.extras.label_counts(buffers.values).copy_(self._balance.state)
+        for name, place, view in zip(self._changing, self._buffers, _views(buffers, self._buffer_shapes), strict=True):
             buffer = getattr(*place)
             if buffer.shape != view.shape:
                 raise RejectedError(
                     f"shape of buffer {place[1]}", list(buffer.shape), f"{list(view.shape)} at every step"
                 )
-            view.copy_(buffer.detach())
+            self.extras.write_integers(name, buffer, view.copy_(buffer.detach()), buffers.values)
         for name, (place, buffer, version) in self._constants.items():
             if getattr(*place) is not buffer or buffer._version != version:
                 raise RejectedError(
@@ -285,10 +301,11 @@ class Network:
         versions = list(map(_VERSION, self.parameters))
         seed_all(key, self.device)
         parts = list(self._micro_batches(rows))
+        weights = [self.definition.adapter.weight(part) for part in parts]
+        self._begin_balance(rows, weights)
         if len(parts) == 1:
             loss = self._backward(parts[0], 1, scale)
         else:
-            weights = [self.definition.adapter.weight(part) for part in parts]
             losses = [
                 self._backward(part, weight / sum(weights) if weight else 1, scale).double().reshape(())
                 for part, weight in zip(parts, weights, strict=True)
@@ -301,31 +318,65 @@ class Network:
                     raise changed_parameter(name)
         return loss
 
+    def _begin_balance(self, rows: Rows, weights: list[int]) -> None:
+        """An adapter that counts the labels does so before the passes, and weighs its micro-batches itself."""
+        is_known = self.definition.adapter.counts_labels
+        self._balance = self._weight = None
+        if self.counts_labels and (not self.is_alone or (len(weights) > 1 and not is_known)):
+            kept = self.extras.label_counts(self._loaded.values)
+            self._balance = Balance(kept) if len(kept) else None
+        if self._balance and is_known:
+            self._weight = self._balance.weights([torch.full((), sum(weights), device=self.device)], rows.size)[0]
+
+    def _weighted_loss(self, part: Rows, share: float) -> tuple[Tensor, Tensor]:
+        """Returns the loss to differentiate, and its value with the weight of its labels."""
+        if self._weight is not None and self.definition.adapter.counts_labels:
+            return (loss := self.loss(part) * self._weight), loss
+        loss, terms = self.counted_loss(part, watches=self._balance is not None)
+        if not (self._balance and terms):
+            return loss, loss
+        weight = self._balance.weigh(terms, part.size)
+        self._weight = share * weight + (0 if self._weight is None else self._weight)
+        return loss, torch.where(weight > 0, loss.detach() * weight, 0)
+
     def _backward(self, part: Rows, share: float, scale: float) -> Tensor:
         # The rows' gradients are kept until the step ends, which would undo the saving of micro-batches.
         embeddings = self.embeddings if share == 1 else None
         if embeddings:
             embeddings.begin_forward()
-        loss = self.loss(part)
+        loss, value = self._weighted_loss(part, share)
         if not loss.requires_grad:
             expected = "one that is computed from the model's parameters"
             raise RejectedError("loss", "a tensor without a gradient", expected)
         if self.parts:
             self.notes.add(self.parts, part.size)
-        for name, (value, weight) in self.definition.adapter.notes(part).items():
-            self.notes.add({name: value}, weight)
+        for name, (number, weight) in self.definition.adapter.notes(part).items():
+            self.notes.add({name: number}, weight)
         loss = loss if share == 1 else loss * share
         scaled = loss if scale == 1 else loss.float() * scale
         if embeddings:
             embeddings.backward(scaled)
         else:
             scaled.backward()
-        return loss.detach()
+        return value.detach() if share == 1 else value.detach() * share
+
+    def counted_loss(self, rows: Rows, *, watches: bool) -> tuple[Tensor, list[Term]]:
+        """Returns the loss, and if it `watches` the means in it. A count that the loss returns is that of all of it."""
+        if not watches:
+            return self.loss(rows), []
+        adapter, found = self.definition.adapter, CrossEntropies()
+        rows._ready()
+        with nullcontext() if adapter.counts_labels or self._label_count is not None else found:
+            loss = self.loss(rows)
+        count = adapter.weight(rows) if adapter.counts_labels else self._label_count
+        if count is None:
+            return loss, found.terms
+        return loss, [Term(loss.grad_fn, torch.as_tensor(count, device=self.device).detach().float().reshape(()))]
 
     def loss(self, rows: Rows) -> Tensor:
         loss = self.definition.loss(self.module, rows._ready())
         if not isinstance(loss, Tensor) and isinstance(loss, Mapping) and "loss" in loss:
-            self.parts, loss = numbers_of(loss), loss["loss"]
+            self.parts, self._label_count, loss = numbers_of(loss), loss.get(label_counts.KEY), loss["loss"]
         if not isinstance(loss, Tensor) or loss.numel() != 1:
             found = f"a tensor of shape {list(loss.shape)}" if isinstance(loss, Tensor) else type(loss).__name__
             raise RejectedError("result of loss", found, "the minibatch's mean as a tensor, or a dict with it as loss")

@@ -6,6 +6,7 @@ from typing import Any
 
 from torch import Tensor
 
+from quorumsgd.torch import label_counts
 from quorumsgd.torch.rejection import RejectedError
 
 # The share of a round that its steps have waited for `prepare`; OwnMetrics.java knows this name.
@@ -22,7 +23,8 @@ def numbers_of(result: Mapping[Any, Any]) -> dict[str, Any]:
     return {
         str(name): value.detach().double().reshape(()) if isinstance(value, Tensor) else float(value)
         for name, value in result.items()
-        if name != "loss" and (isinstance(value, Real) or (isinstance(value, Tensor) and value.numel() == 1))
+        if name not in ("loss", label_counts.KEY)
+        and (isinstance(value, Real) or (isinstance(value, Tensor) and value.numel() == 1))
     }
 
 

@@ -149,7 +149,7 @@ class Rows(Mapping[str, Any]):
             self._converted[name] = self._ahead.pop(name)
         else:
             shape = None if self._shapes is None else self._shapes.get(name, ())
-            self._converted[name] = columns.values(self.arrow.column(name), self.device, shape)
+            self._converted[name] = columns.of(self.arrow, name, self.device, shape)
 
     _convert_uncompiled = _disable_dynamo(_convert)
 

@@ -17,6 +17,7 @@ from quorumsgd.torch.layout import Layout
 from quorumsgd.usable import Files, files_in, locate
 
 _WEIGHTS = "model.safetensors"
+_TYPES = {"F32": "<f4", "I64": "<i8"}
 
 
 def load_module(run: str | os.PathLike[str], *, unfinished: bool = False) -> torch.nn.Module:
@@ -88,9 +89,10 @@ def _weights(files: Files, layout: Layout) -> dict[str, np.ndarray[Any, Any]]:
         header = json.loads(content[8:data])
         for tensor in layout["parameters"] + layout["buffers"]:
             name, shape = tensor["name"], tensor["shape"]
-            if name not in header or (header[name]["dtype"], header[name]["shape"]) != ("F32", shape):
+            if name not in header or header[name]["dtype"] not in _TYPES or header[name]["shape"] != shape:
                 raise LookupError(f"no tensor {name} of the shape {shape}")
-            values[name] = np.frombuffer(content, "<f4", math.prod(shape), data + header[name]["data_offsets"][0])
+            begin = data + header[name]["data_offsets"][0]
+            values[name] = np.frombuffer(content, _TYPES[header[name]["dtype"]], math.prod(shape), begin)
     except (LookupError, ValueError, TypeError, RecursionError) as error:
         cause = str(error) if type(error) is LookupError else "damaged"
         raise files.invalid(_WEIGHTS, cause, "the file that training wrote") from None
@@ -98,5 +100,6 @@ def _weights(files: Files, layout: Layout) -> dict[str, np.ndarray[Any, Any]]:
     is_described = files.find("checksums.json") is None and files.find("first/manifest.json") is None
     if is_described and (expected := files.json("summary.json").get("quorum_sha256")):
         length = sum(values[tensor["name"]].nbytes for tensor in layout["parameters"])
-        files.require_hash(_WEIGHTS, memoryview(content)[data : data + length], expected)
+        begin = data + header[layout["parameters"][0]["name"]]["data_offsets"][0]
+        files.require_hash(_WEIGHTS, memoryview(content)[begin : begin + length], expected)
     return values

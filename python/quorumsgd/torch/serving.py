@@ -12,6 +12,7 @@ import pyarrow as pa
 import torch
 
 from quorumsgd.torch import predictions
+from quorumsgd.torch.definition import tensors
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.saved import description, restore_definition
@@ -28,8 +29,9 @@ class Model:
         definition, saved = restore_definition(files), description(files)
         layout = saved["layout"]
         self._network = Network(definition, layout, torch.device("cpu"))
-        parameters, buffers = (Flat(joined(definition.module, layout[kind])) for kind in ("parameters", "buffers"))
-        self._network.load(parameters, buffers, training=False)
+        found = tensors(definition.module)
+        buffers = self._network.extras.statistics({each["name"]: found[each["name"]] for each in layout["buffers"]})
+        self._network.load(Flat(joined(definition.module, layout["parameters"])), Flat(buffers), training=False)
         self._schema = pa.ipc.open_stream(base64.b64decode(saved["schema"])).schema
         self._inputs: list[str] = layout["inputs"]
         self._zone: str = files.json("reading.json")["zone"]

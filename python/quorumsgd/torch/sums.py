@@ -40,6 +40,8 @@ class Sums:
         loss, self._loss = loss + self._loss, 0.0
         norm = math.sqrt(self._vectors.dot(gradient, gradient))
         self._add(loss, norm)
+        if (weight := self._vectors.flat(gradient).weight) is not None and math.isfinite(limit):
+            limit *= weight.item()  # The limit is meant for the gradient of the mean.
         if norm > limit and not self.has_diverged:
             self._vectors.scale(gradient, limit / norm)
 
@@ -96,7 +98,8 @@ class DeviceSums(Sums):
         self._steps.append(_Step(self._unread, loss, norm, largest, flat))
         self._unread = None
         if math.isfinite(limit):
-            flat.values.mul_((limit / norm).clamp(max=1).float())
+            weight = 1 if flat.weight is None else flat.weight
+            flat.values.mul_((limit * weight / norm).clamp(max=1).float())
         flat.values.nan_to_num_(0, 0, 0)  # The user's code might not survive NaN parameters.
 
     def totals(self) -> Totals:

@@ -29,6 +29,8 @@ class Flat:
 
     # Of a gradient: the parameters on which the loss did not depend. torch.optim skips them, which a zero would not do.
     unused: frozenset[int] = frozenset()
+    # Of a gradient: the factor that its number of labels has given it.
+    weight: Tensor | None = None
     # The vector cut into the model's tensors, once that was needed.
     views: list[Tensor] | None = None
     # The separate tensors that make up the vector, as long as nobody has asked for its `values`.
@@ -130,7 +132,7 @@ class Vectors:
             target.parts, target.squares = list(map(_aligned_copy, source.parts)), source.squares
         else:
             target.values.copy_(source.values)
-        target.unused = source.unused
+        target.unused, target.weight = source.unused, source.weight
 
     def scale(self, y: int, a: float, begin: int = 0, end: int = sys.maxsize) -> None:
         self._held[y].squares = {}

@@ -24,11 +24,12 @@ class Run(NamedTuple):
     zero_batch_index: bool = False
     ignores_sft_arguments: bool = False
     plain_texts: bool = False
+    cuts_prompt_end: bool = False
 
     @staticmethod
     def of(layout: Mapping[str, Any]) -> "Run":
         """Takes a layout, or the part of it that is known before a trial."""
-        flags = "skipsRecognition", "zeroBatchIndex", "ignoresSftArguments", "plainTexts"
+        flags = "skipsRecognition", "zeroBatchIndex", "ignoresSftArguments", "plainTexts", "cutsPromptEnd"
         return Run(layout.get("shapes"), layout.get("blueprint"), *(bool(layout.get(name)) for name in flags))
 
 
@@ -58,6 +59,8 @@ class Adapter:
     # Those of its `columns` whose names follow that of the column `prediction`.
     derived_columns: Sequence[str] = ()
     has_metrics = False
+    # Whether `weight` counts labels; None if only the loss can tell.
+    counts_labels: bool | None = None
     # Whether results are only looked at for their types and their reproducibility.
     is_on_trial = False
     # The agent's step at which the model of `metrics` stands.

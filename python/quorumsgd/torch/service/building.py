@@ -121,9 +121,11 @@ class Building:
         if network.preparer:
             network.preparer.fork()
 
-    def plan(self, steps: int, epoch_steps: float, has_scaled_rates: bool = False) -> None:
+    def plan(self, steps: int, epoch_steps: float, has_scaled_rates: bool = False, agents: int = 1) -> None:
         """Tells the length of the run, which a scheduler may need, and the quirk SCALED_RATES of Quirk.java."""
         self.has_scaled_rates = has_scaled_rates
+        if agents > 1:
+            self.network.is_alone = False
         self._length = self.definition.adapter.length = steps, epoch_steps
 
     @cached_property

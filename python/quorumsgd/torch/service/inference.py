@@ -37,10 +37,20 @@ class Inference:
         batch = next(Table().add(sample).minibatches(self._building.definition.at_once(batch_size)))
         return self._building.network.settled(self._visiting(parameters), self._vectors.flat(buffers), batch).values
 
-    def evaluate(self, name: str, batch_size: int, key: int) -> tuple[float, int, int, dict[str, tuple[float, float]]]:
+    def evaluate(
+        self, name: str, batch_size: int, key: int
+    ) -> tuple[float, int, int, float, dict[str, tuple[float, float]]]:
         """Returns the sums of an evaluation, and the parts of its loss."""
         notes = Notes()
-        sums = partial(evaluation.sums, self._building.network, self._building.tables[name], batch_size, key, notes)
+        sums = partial(
+            evaluation.sums,
+            self._building.network,
+            self._building.tables[name],
+            batch_size,
+            key,
+            notes,
+            is_complete=name == "validation",
+        )
         return *determinism.allowing(sums, notes.clear), notes.take()
 
     def early_metrics(self, name: str, batch_size: int, key: int) -> dict[str, tuple[float, float]]:

@@ -33,7 +33,7 @@ from quorumsgd.torch.notes import Notes
 from quorumsgd.torch.position import Position
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
-from quorumsgd.torch.trial import exchanged, fingerprint, labels, memory, wrappers
+from quorumsgd.torch.trial import exchanged, fingerprint, labels, means, memory, wrappers
 from quorumsgd.torch.vectors import Flat, zeros
 
 
@@ -105,6 +105,7 @@ def run(
     of_loss = fingerprint.of_loss(network, sample, batch_size, label, position, reference.buffers, gradient)
     del gradient
     network.load(position.reset(), buffers, training=False)
+    means.require_separate_rows(network, sample, batch_size)
     labels.describe_predictions(network, batches[0], label, layout)
     layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
     if definition.adapter.has_columns(definition.predict):
@@ -120,7 +121,10 @@ def run(
     gain = momentum_gain(stepper.optimizer) if stepper else None  # Its scheduler may have set the momentum.
     del reference, stepper  # The next step needs their memory.
     found = traits.of(network, position) | {"momentumGain": gain}
-    network.load(position.reset(), buffers, training=False)
+    network.load(position.reset(), buffers, training=True)
+    layout["countedTerms"] = means.counted_terms(network, sample, batch_size)
+    starved_norm = means.starved_norm(network, batch_size)
+    network.load(position, buffers, training=False)
     of_result = [
         *fingerprint.numbers("model", "its start", network.views(position)),
         *fingerprint.numbers("predict", "its result", [expected]),
@@ -150,6 +154,7 @@ def run(
         # A function that has failed on the few rows of the trial may return any names later.
         "metricNames": [*names, *metrics] if metrics or not has_metrics else None,
         "traits": found,
+        "synchronizedNorm": starved_norm,
         "embeddings": _embeddings(module),
         "warnings": [*definition.adapter.warnings, *of_optimizer, *filter(None, [failed_guess])],
         "fingerprint": fingerprint.of(network, *((of_loss, of_result) if reproducible else ([], []))),
@@ -208,6 +213,12 @@ def _first_module(
     buffers = joined(module, layout["buffers"])
     if _computes_in_float16(Network(definition, layout, device), batches[0], position, buffers):
         layout["scalesLoss"] = True
+    found = tensors(module)
+    layout["integers"] = [
+        name
+        for name in (each["name"] for each in layout["buffers"])
+        if found[name].dtype in (torch.int32, torch.int64) and not name.endswith("num_batches_tracked")
+    ]
     layout["frozenSha256"] = frozen_sha256(module, [each["name"] for each in layout["parameters"] + layout["buffers"]])
     network, gradient = Network(definition, layout, device), zeros(len(position.values), device)
     rest = _gradient(network, network.minibatch(batches[0]), position, buffers, gradient)

@@ -126,7 +126,9 @@ def _described(module: torch.nn.Module, before: Mapping[str, Tensor]) -> list[De
         )
         if changed and not exact and not (initial.dtype == torch.float64 and initial.isfinite().all()):
             raise RejectedError(
-                f"buffer {name}", "it changes, but float32 cannot hold it", "finite numbers, and integers up to 2^24"
+                f"buffer {name}",
+                "it changes, but float32 cannot hold it",
+                "finite numbers, and integers up to 2^24 at first",
             )
         if changed or (exact and name in persistent and 0 < buffer.numel() <= _SMALL_BUFFER):
             found.append({"name": name, "shape": list(buffer.shape)})

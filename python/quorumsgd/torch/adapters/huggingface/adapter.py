@@ -221,6 +221,10 @@ class HuggingFaceAdapter(Adapter):
     def prepare(self, rows: Rows) -> dict[str, Any]:
         return self._task.batch(rows)
 
+    @property
+    def counts_labels(self) -> bool:  # type: ignore[override]
+        return bool(self._task.labels_tokens)
+
     def weight(self, rows: Rows) -> int:
         return int(rows._ready().get("labelled_tokens", rows.size)) if self._task.labels_tokens else rows.size
 

@@ -27,6 +27,7 @@ class Continuation(Language):
     def __init__(self, source: Source, config: Any) -> None:
         super().__init__(source, config)
         self.is_plain = source.run.plain_texts
+        self._keeps_end = not (source.run.cuts_prompt_end or source.args.truncation_mode == "keep_start")
         self.template = chat.Template(self.tokenizer, source.args.chat_template)
 
     def _text_column(self, rows: Rows) -> str:
@@ -80,6 +81,8 @@ class Continuation(Language):
 
     def prompt(self, text: Text, room: int | None = None) -> list[int]:
         """Returns the tokens that generation starts from."""
+        if room and self._keeps_end and isinstance(text, tuple | list):  # The question is at the end.
+            return self.last(self.prompt(text), room)
         if isinstance(text, tuple):
             options: dict[str, Any] = {"padding": False, "verbose": False, "truncation": bool(room), "max_length": room}
             start = self.tokenizer.bos_token

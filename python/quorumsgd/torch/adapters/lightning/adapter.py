@@ -14,6 +14,7 @@ from torch import Tensor, nn
 from torch.optim.lr_scheduler import ReduceLROnPlateau
 from torch.utils._pytree import tree_map
 
+from quorumsgd.torch import label_counts
 from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, uncompiled
 from quorumsgd.torch.adapters.lightning import memory
 from quorumsgd.torch.adapters.lightning.optimizers import Follower, configured
@@ -232,6 +233,8 @@ class LightningAdapter(Adapter):
         parts.pop(_LOSS, None)
         if result is None:  # Lightning skips the minibatch. This mean over nothing gives no parameter a gradient.
             result = torch.empty(0, device=rows.device, requires_grad=True).mean()
+        if isinstance(result, Mapping) and label_counts.KEY in result:
+            parts[label_counts.KEY] = result[label_counts.KEY]
         return parts | {"loss": result.get("loss") if isinstance(result, Mapping) else result}
 
     def _validation_step(self, module: Any, rows: Rows) -> tuple[dict[str, Any], set[str]]:

@@ -36,7 +36,12 @@ public final class Scores implements Serializable {
 
     /** Returns the scores of a model that computes its own. */
     public static Scores of(NamedMeans own) {
-        return new Scores(null, Double.NaN, own);
+        return of(own, Double.NaN);
+    }
+
+    /** Does the same for one whose loss is a mean over something else than its examples. */
+    public static Scores of(NamedMeans own, double lossWeight) {
+        return new Scores(null, lossWeight, own);
     }
 
     public NamedMeans own() {
@@ -46,7 +51,10 @@ public final class Scores implements Serializable {
     public Scores plus(Scores other) {
         if (sums == null || other.sums == null) {
             Scores summed = sums == null ? other : this;
-            return new Scores(summed.sums, summed.lossWeight, own.plus(other.own));
+            boolean adds = summed.sums == null && !Double.isNaN(lossWeight);
+            double weight =
+                    adds ? lossWeight + (Double.isNaN(other.lossWeight) ? 0 : other.lossWeight) : summed.lossWeight;
+            return new Scores(summed.sums, weight, own.plus(other.own));
         }
         MetricSums both = sums.empty();
         both.add(sums);
@@ -61,7 +69,7 @@ public final class Scores implements Serializable {
 
     /** Returns what a sum of losses is divided by. */
     double lossWeight(long count) {
-        return sums == null ? count : lossWeight;
+        return Double.isNaN(lossWeight) ? count : lossWeight;
     }
 
     @Override

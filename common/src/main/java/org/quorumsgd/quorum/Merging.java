@@ -30,8 +30,10 @@ public record Merging(List<Span> embeddings, List<Span> indivisible) implements 
     /** Returns the agents' mean statistics with the first agent's in the indivisible ones, as DistributedDataParallel shares all buffers. */
     public Vector statistics(Vector mean, float[] ofFirstAgent) {
         float[] merged = mean.hostValues().clone();
-        indivisible.forEach(
-                span -> System.arraycopy(ofFirstAgent, span.begin, merged, span.begin, span.end - span.begin));
+        // The statistics in a checkpoint may end before the last span.
+        indivisible.stream()
+                .filter(span -> span.end <= merged.length)
+                .forEach(span -> System.arraycopy(ofFirstAgent, span.begin, merged, span.begin, span.end - span.begin));
         return HeapVector.owning(merged);
     }
 

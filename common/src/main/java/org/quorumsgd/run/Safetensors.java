@@ -13,11 +13,15 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 
 /**
- * Named float32 arrays in the safetensors format: the header's length as an unsigned little-endian number of 8 bytes; the header, a
+ * Named float32 and int64 arrays in the safetensors format: the header's length as an unsigned little-endian number of 8 bytes; the header, a
  * JSON object from name to {@code dtype}, {@code shape} and {@code data_offsets}, begin and end in bytes from the end of the header,
  * with a map of strings named {@code __metadata__} and spaces behind it up to a multiple of 8 bytes; then the numbers, little-endian,
  * in C order, without gaps. Source: huggingface/safetensors, README, "Format".
@@ -76,12 +80,28 @@ public final class Safetensors {
     /** Writes the header; {@link Npy#append} calls with so many numbers in all have to follow. */
     public static void begin(OutputStream out, List<Tensor> tensors, Map<String, String> metadata, long numbers)
             throws IOException {
-        byte[] json = Json.compact(header(tensors, metadata, numbers));
+        begin(out, Map.of(), tensors, metadata, numbers);
+    }
+
+    /** Does the same, and writes some tensors of integers. They come first, where their bytes are aligned. */
+    public static void begin(
+            OutputStream out,
+            Map<Tensor, long[]> integers,
+            List<Tensor> tensors,
+            Map<String, String> metadata,
+            long numbers)
+            throws IOException {
+        byte[] json = Json.compact(header(integers.keySet(), tensors, metadata, numbers));
         byte[] header = Arrays.copyOf(json, (json.length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT);
         Arrays.fill(header, json.length, header.length, (byte) ' ');
         ByteBuffer length = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         out.write(length.putLong(header.length).array());
         out.write(header);
+        for (long[] values : integers.values()) {
+            ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * values.length).order(ByteOrder.LITTLE_ENDIAN);
+            bytes.asLongBuffer().put(values);
+            out.write(bytes.array());
+        }
     }
 
     /**
@@ -109,7 +129,7 @@ public final class Safetensors {
      */
     public static Map<String, float[]> read(String file, InputStream in, List<Tensor> tensors) throws IOException {
         Map<String, float[]> values = new LinkedHashMap<>();
-        read(file, in, tensors, Integer.MAX_VALUE, (tensor, begin, all) -> values.put(tensor.name(), all));
+        read(file, in, tensors, Integer.MAX_VALUE, (tensor, begin, all) -> values.put(tensor.name(), all), null);
         return values;
     }
 
@@ -119,8 +139,14 @@ public final class Safetensors {
         void take(Tensor tensor, int begin, float[] values);
     }
 
-    /** Reads such a file in pieces of at most so many numbers. */
-    public static void read(String file, InputStream in, List<Tensor> tensors, int pieceLength, Pieces pieces)
+    /** Reads such a file in pieces of at most so many numbers. Unless {@code integers} is null, it takes the tensors that are int64. */
+    public static void read(
+            String file,
+            InputStream in,
+            List<Tensor> tensors,
+            int pieceLength,
+            Pieces pieces,
+            @Nullable BiConsumer<Tensor, long[]> integers)
             throws IOException {
         JsonNode header = readHeader(file, in);
         for (Tensor tensor : tensors) {
@@ -128,7 +154,7 @@ public final class Safetensors {
             String found =
                     entry.isMissingNode() ? "missing" : entry.path("dtype").asText() + " " + entry.path("shape");
             String expected = "F32 " + tensor.shape().toString().replace(" ", "");
-            if (!found.equals(expected)) {
+            if (!(integers == null ? found : found.replace("I64", "F32")).equals(expected)) {
                 throw InvalidInputException.of("Invalid tensor " + tensor.name() + " in " + file + ": " + found
                         + " (expected " + expected + ")");
             }
@@ -142,6 +168,22 @@ public final class Safetensors {
             if (begin.applyAsLong(tensor) != position) {
                 throw InvalidInputException.of("Invalid offset of " + tensor.name() + " in " + file + ": "
                         + begin.applyAsLong(tensor) + " (expected " + position + ", with no other tensors in between)");
+            }
+            if (integers != null
+                    && header.path(tensor.name()).path("dtype").asText().equals("I64")) {
+                long[] values = new long[Math.toIntExact(tensor.length())];
+                byte[] bytes = in.readNBytes(Long.BYTES * values.length);
+                if (bytes.length < Long.BYTES * values.length) {
+                    throw InvalidInputException.of(
+                            "Invalid " + file + ": it ends in " + tensor.name() + " (expected the whole tensor)");
+                }
+                ByteBuffer.wrap(bytes)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .asLongBuffer()
+                        .get(values);
+                integers.accept(tensor, values);
+                position += bytes.length;
+                continue;
             }
             for (long done = 0; done < tensor.length(); done += pieceLength) {
                 pieces.take(tensor, Math.toIntExact(done), Npy.readFloats(file, in, (int)
@@ -167,14 +209,15 @@ public final class Safetensors {
         return Json.read(file, in.readNBytes((int) length), ObjectNode.class);
     }
 
-    private static Map<String, Object> header(List<Tensor> tensors, Map<String, String> metadata, long length) {
+    private static Map<String, Object> header(
+            Set<Tensor> integers, List<Tensor> tensors, Map<String, String> metadata, long length) {
         Map<String, Object> header = new LinkedHashMap<>();
         header.put(METADATA, metadata);
         long begin = 0;
-        for (Tensor tensor : tensors) {
-            long end = begin + Float.BYTES * tensor.length();
+        for (Tensor tensor : Stream.concat(integers.stream(), tensors.stream()).toList()) {
+            long end = begin + (integers.contains(tensor) ? Long.BYTES : Float.BYTES) * tensor.length();
             Map<String, Object> entry = new LinkedHashMap<>();
-            entry.put("dtype", "F32");
+            entry.put("dtype", integers.contains(tensor) ? "I64" : "F32");
             entry.put("shape", tensor.shape());
             entry.put("data_offsets", List.of(begin, end));
             if (header.put(tensor.name(), entry) != null) {
@@ -182,9 +225,10 @@ public final class Safetensors {
             }
             begin = end;
         }
-        if (begin != Float.BYTES * length) {
-            throw new IllegalArgumentException("Invalid tensors: " + begin / Float.BYTES + " numbers (expected "
-                    + length + ", the vector's length)");
+        long floats = tensors.stream().mapToLong(Tensor::length).sum();
+        if (floats != length) {
+            throw new IllegalArgumentException(
+                    "Invalid tensors: " + floats + " numbers (expected " + length + ", the vector's length)");
         }
         return header;
     }

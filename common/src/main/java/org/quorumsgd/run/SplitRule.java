@@ -1,5 +1,6 @@
 package org.quorumsgd.run;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.io.Serializable;
 import java.math.BigDecimal;
@@ -16,7 +17,8 @@ import org.quorumsgd.migration.StoredFile;
  * {@code testFrom} on are for test, and the others from {@code validationFrom} on for validation. A split column or a test file takes precedence.
  *
  * @param columns those that give the position
- * @param numbered whether copies of a row are numbered to give them different positions, because most rows are copies
+ * @param numbered whether copies of a row are numbered to give them different positions, because most rows are copies or one row is frequent
+ * @param together a row with at most so many copies is not numbered
  * @param notFeatures the columns of entity and row identifier, which no pattern in {@code data.features} selects
  * @param testFraction the share of all rows that was asked for
  * @param validationFraction the share of the other rows that was asked for
@@ -29,6 +31,10 @@ public record SplitRule(
         SplitBy by,
         List<String> columns,
         boolean numbered,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Integer together,
+
         List<String> notFeatures,
         double testFraction,
         double validationFraction,
@@ -51,7 +57,7 @@ public record SplitRule(
     /** Returns a rule whose boundaries are not yet known. */
     public static SplitRule of(
             SplitBy by, List<String> columns, List<String> notFeatures, double test, double validation) {
-        return new SplitRule(FORMAT, by, columns, false, notFeatures, test, validation, null, null, false);
+        return new SplitRule(FORMAT, by, columns, false, null, notFeatures, test, validation, null, null, false);
     }
 
     /** Returns the rule with these boundaries, of which an infinite one holds out nothing. */
@@ -61,6 +67,7 @@ public record SplitRule(
                 by,
                 columns,
                 numbered,
+                together,
                 notFeatures,
                 testFraction,
                 validationFraction,
@@ -98,22 +105,23 @@ public record SplitRule(
         return by.column().orElseThrow().name();
     }
 
-    /** Returns the rule for a table whose copies are numbered. */
-    public SplitRule withCopiesNumbered() {
-        return with(true, dates);
+    /** Returns the rule for a table whose copies are numbered, except for rows with at most so many. */
+    public SplitRule withCopiesNumbered(@Nullable Integer most) {
+        return with(true, most, dates);
     }
 
     /** Returns the rule for a column of dates or timestamps. */
     public SplitRule ofDates() {
-        return with(numbered, true);
+        return with(numbered, together, true);
     }
 
-    private SplitRule with(boolean copies, boolean days) {
+    private SplitRule with(boolean copies, @Nullable Integer most, boolean days) {
         return new SplitRule(
                 format,
                 by,
                 columns,
                 copies,
+                most,
                 notFeatures,
                 testFraction,
                 validationFraction,

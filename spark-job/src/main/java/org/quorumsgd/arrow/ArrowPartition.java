@@ -14,14 +14,16 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.split.SpreadCopies;
 
 /**
  * The rows of one agent, in one Arrow file for each split.
  *
  * @param name with which the names of its files begin
+ * @param copies the training rows that repeat another
  * @param checksum see {@link KeyedRows#checksum}
  */
-record ArrowPartition(String name, long trainingRows, long checksum) implements Serializable {
+record ArrowPartition(String name, long trainingRows, long copies, long checksum) implements Serializable {
 
     /** Adds the id as a last column, which {@code rows.py} hides from the user's functions. */
     static StructType withId(StructType schema, Optional<String> id) {
@@ -39,8 +41,9 @@ record ArrowPartition(String name, long trainingRows, long checksum) implements 
             int agent)
             throws IOException {
         ArrowPartition empty =
-                new ArrowPartition("agent-" + agent + "-" + TaskContext.get().taskAttemptId(), 0, 0);
+                new ArrowPartition("agent-" + agent + "-" + TaskContext.get().taskAttemptId(), 0, 0, 0);
         long trainingRows = 0;
+        long copies = 0;
         long checksum = 0;
         try (ArrowOutput training = empty.create(KeyedRows.TRAINING, written, files, directory);
                 ArrowOutput validation = empty.create(KeyedRows.VALIDATION, written, files, directory);
@@ -53,10 +56,11 @@ record ArrowPartition(String name, long trainingRows, long checksum) implements 
                 InternalRow id = new GenericInternalRow(new Object[] {row.getUTF8String(KeyedRows.ID)});
                 outputs.get(split).write(new JoinedRow(values, id), values.getSizeInBytes());
                 trainingRows += split == KeyedRows.TRAINING ? 1 : 0;
+                copies += split == KeyedRows.TRAINING && SpreadCopies.isFurtherCopy(row) ? 1 : 0;
                 checksum += KeyedRows.checksum(row);
             }
         }
-        return new ArrowPartition(empty.name, trainingRows, checksum);
+        return new ArrowPartition(empty.name, trainingRows, copies, checksum);
     }
 
     String file(int split) {

@@ -34,6 +34,11 @@ public final class ArrowPartitions implements Serializable {
         return QuorumHash.sha256(checksums.getBytes(StandardCharsets.US_ASCII));
     }
 
+    /** Returns the number of training rows that repeat another. */
+    public long copies() {
+        return partitions.stream().mapToLong(ArrowPartition::copies).sum();
+    }
+
     public long trainingRows(int agent) {
         return partitions.get(agent).trainingRows();
     }

@@ -22,6 +22,7 @@ import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.split.SplitFitter;
+import org.quorumsgd.split.SpreadCopies;
 import org.quorumsgd.split.TableSplit;
 
 /** A table whose rows have been counted, before they are partitioned. The rows stay where they are. */
@@ -30,10 +31,9 @@ public final class ArrowTable {
     private final List<String> names;
     private final Optional<String> id;
     private final TableSplit split;
-    private final boolean numbered;
+
     private final KeyedRows rows;
     private final RowCounts counts;
-    private final String sha256;
 
     /**
      * Reads the table that a configuration names once.
@@ -48,13 +48,8 @@ public final class ArrowTable {
         this.names = ArrowColumns.selected(table.schema(), configuration, fitter.notFeatures());
         this.id = configuration.value(Keys.DATA_ID_COLUMN);
         this.split = fitter.fit(names, names::equals);
-        KeyedRows byValues = KeyedRows.of(table, test, names, id, split, false);
-        RowCounts first = count(byValues);
-        this.sha256 = QuorumHash.sha256(first.checksum);
-        // Copies have one hash, which would give them all to one agent.
-        this.numbered = first.isMostlyCopies();
-        this.rows = numbered ? KeyedRows.of(table, test, names, id, split, true) : byValues;
-        this.counts = numbered ? count(rows) : first;
+        this.rows = KeyedRows.of(table, test, names, id, split);
+        this.counts = count(rows);
         if (trainingRows() == 0) {
             throw InvalidInputException.of("Invalid number of training rows: 0 (expected at least 1)");
         }
@@ -96,7 +91,7 @@ public final class ArrowTable {
 
     /** Returns a hash of the rows and their splits, which does not depend on how they are dealt. */
     public String sha256() {
-        return sha256;
+        return QuorumHash.sha256(counts.checksum);
     }
 
     /** Estimates the bytes that a row takes in an agent's files. */
@@ -154,7 +149,7 @@ public final class ArrowTable {
     }
 
     /**
-     * Partitions the rows among the agents in one shuffle, and writes each agent's to files in the order of their hashes.
+     * Partitions the rows among the agents, and writes each agent's to files in the order of {@link SpreadCopies}.
      *
      * @param directory that all machines see; the caller removes it after the training
      * @throws InvalidInputException if the rows are not those that were counted
@@ -162,16 +157,12 @@ public final class ArrowTable {
     public ArrowPartitions partition(SparkSession session, int agents, HadoopFiles files, String directory) {
         boolean stopped = rows.keyed().sparkSession().sparkContext().isStopped();
         Dataset<Row> keyed = (stopped
-                        ? KeyedRows.of(opener.open(session), opener.openTest(session), names, id, split, numbered)
+                        ? KeyedRows.of(opener.open(session), opener.openTest(session), names, id, split)
                         : rows)
                 .keyed();
         StructType schema = schema();
         StructType written = ArrowPartition.withId(schema, id);
-        List<ArrowPartition> partitions = TaskErrors.unwrapped(() -> keyed.repartition(agents, keyed.col("hash"))
-                .sortWithinPartitions("hash", "split", "values")
-                .queryExecution()
-                .toRdd()
-                .toJavaRDD()
+        List<ArrowPartition> partitions = TaskErrors.unwrapped(() -> SpreadCopies.of(keyed, agents)
                 .mapPartitionsWithIndex(
                         (agent, own) -> List.of(ArrowPartition.write(own, schema, written, files, directory, agent))
                                 .iterator(),

@@ -14,7 +14,6 @@ import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.catalyst.expressions.XXH64;
-import org.apache.spark.sql.expressions.Window;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
@@ -52,32 +51,23 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
     static final int TEST = 2;
     static final int SPLITS = 3;
 
-    private static final StructType KEYED = withSplit(DataTypes.IntegerType);
-
-    /** The same with the text that the table gives as the split. */
-    private static final StructType HASHED = withSplit(DataTypes.StringType);
-
-    private static StructType withSplit(DataType type) {
-        return new StructType()
-                .add("hash", DataTypes.LongType)
-                .add("split", type)
-                .add("values", DataTypes.BinaryType)
-                .add("id", DataTypes.StringType);
-    }
+    private static final StructType KEYED = new StructType()
+            .add("hash", DataTypes.LongType)
+            .add("split", DataTypes.IntegerType)
+            .add("values", DataTypes.BinaryType)
+            .add("id", DataTypes.StringType);
 
     /**
      * Keys the rows of a table and of its test file.
      *
      * @param names the selected columns
-     * @param numbered whether the copies of a row get different hashes, which takes a shuffle
      */
     static KeyedRows of(
             Dataset<Row> table,
             Optional<Dataset<Row>> test,
             List<String> names,
             Optional<String> id,
-            TableSplit split,
-            boolean numbered) {
+            TableSplit split) {
         SparkSession session = table.sparkSession();
         Dataset<Row> assigned = split.assigned(table);
         Dataset<Row> rows = assigned.select(
@@ -92,9 +82,7 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
                     ArrowColumns.struct(other.schema(), names).cast(schema), TableSplit.part(other), text(other, id)));
         }
         Keying keying = new Keying(schema, split.rule());
-        JavaRDD<InternalRow> hashed = rows.queryExecution().toRdd().toJavaRDD().mapPartitions(keying::hashed);
-        JavaRDD<InternalRow> keyed =
-                (numbered ? numbered(SparkLine.table(session, hashed.rdd(), HASHED)) : hashed).map(keying::keyed);
+        JavaRDD<InternalRow> keyed = rows.queryExecution().toRdd().toJavaRDD().mapPartitions(keying::keyed);
         return new KeyedRows(schema, SparkLine.table(session, keyed.rdd(), KEYED));
     }
 
@@ -128,16 +116,6 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
         }
     }
 
-    /** Mixes the number of each copy into its hash. Copies are alike, so their order cannot matter. */
-    private static JavaRDD<InternalRow> numbered(Dataset<Row> hashed) {
-        Column copy =
-                functions.row_number().over(Window.partitionBy("hash", "split").orderBy("values"));
-        return hashed.withColumn("hash", functions.xxhash64(hashed.col("hash"), copy))
-                .queryExecution()
-                .toRdd()
-                .toJavaRDD();
-    }
-
     static UnsafeRow values(byte[] bytes, StructType schema) {
         UnsafeRow row = new UnsafeRow(schema.size());
         row.pointTo(bytes, bytes.length);
@@ -150,7 +128,7 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
     }
 
     private record Keying(StructType schema, SplitRule rule) implements Serializable {
-        Iterator<InternalRow> hashed(Iterator<InternalRow> rows) {
+        Iterator<InternalRow> keyed(Iterator<InternalRow> rows) {
             UnsafeProjection unsafe = UnsafeProjection.create(schema);
             return new Iterator<>() {
                 @Override
@@ -164,21 +142,13 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
                     byte[] values =
                             unsafe.apply(row.getStruct(0, schema.size())).copy().getBytes();
                     long hash = XXH64.hashUnsafeBytes(values, Platform.BYTE_ARRAY_OFFSET, values.length, 0);
-                    UTF8String said = row.isNullAt(1)
-                            ? UTF8String.fromString("null")
-                            : row.getUTF8String(1).clone();
+                    String said =
+                            row.isNullAt(1) ? "null" : row.getUTF8String(1).toString();
                     UTF8String id =
                             row.isNullAt(2) ? null : row.getUTF8String(2).clone();
-                    return new GenericInternalRow(new Object[] {hash, said, values, id});
+                    return new GenericInternalRow(new Object[] {hash, split(said, hash), values, id});
                 }
             };
-        }
-
-        InternalRow keyed(InternalRow hashed) {
-            long hash = hashed.getLong(HASH);
-            int split = split(hashed.getUTF8String(SPLIT).toString(), hash);
-            return new GenericInternalRow(
-                    new Object[] {hash, split, hashed.getBinary(VALUES), hashed.getUTF8String(ID)});
         }
 
         /** Stored runs depend on the salts of the two draws. */

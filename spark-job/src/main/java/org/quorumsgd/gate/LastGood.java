@@ -2,6 +2,7 @@ package org.quorumsgd.gate;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -56,6 +57,7 @@ record LastGood(
         return earlier.by() == later.by()
                 && earlier.columns().equals(later.columns())
                 && earlier.numbered() == later.numbered()
+                && Objects.equals(earlier.together(), later.together())
                 && (earlier.by() == SplitBy.FEATURES
                         ? later.testFraction() <= earlier.testFraction()
                                 && later.validationFraction() <= earlier.validationFraction()

@@ -64,6 +64,10 @@ public record RecordedData(Manifest manifest, String same) {
         require(others);
         String rows = manifest.dataChecksums().get(Manifest.ROWS);
         if (rows != null && !rows.equals(workload.dataChecksums().get(Manifest.ROWS))) {
+            // Where about half of the rows or more were copies, the checksum has counted their numbers too.
+            if (loaded.copies() > 0.4 * workload.examplesPerEpoch()) {
+                return false;
+            }
             requireRecords(loaded);
         }
         return rows != null || hasSameRecords(loaded);

@@ -11,7 +11,20 @@ final class DescriptionMigration {
 
     /** The flags of {@link Layout} that a model gets if its behaviour was below the number. */
     private static final Map<String, Integer> FLAGS = Map.of(
-            "keepsCompiled", 5, "skipsRecognition", 6, "zeroBatchIndex", 6, "ignoresSftArguments", 7, "plainTexts", 7);
+            "keepsCompiled",
+            5,
+            "skipsRecognition",
+            6,
+            "zeroBatchIndex",
+            6,
+            "ignoresSftArguments",
+            7,
+            "plainTexts",
+            7,
+            "cutsPromptEnd",
+            8,
+            "floatDecimals",
+            8);
 
     private DescriptionMigration() {}
 

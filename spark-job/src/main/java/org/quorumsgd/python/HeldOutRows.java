@@ -27,7 +27,7 @@ record HeldOutRows(PythonProblem problem, Worker worker) {
                 sums.get(0).asDouble(),
                 sums.get(1).asLong(),
                 sums.get(2).asLong(),
-                Scores.of(Messages.means(sums.get(3))));
+                Scores.of(Messages.means(sums.get(4)), sums.get(3).asDouble()));
     }
 
     /** Lets the worker map all agents' rows of a split under a name. */

@@ -9,9 +9,11 @@ import java.nio.FloatBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
@@ -37,6 +39,8 @@ import org.quorumsgd.vector.ZeroVector;
  * @param ignoredLabel the {@code ignore_index} of the loss
  * @param directions the buffers that hold unit vectors
  * @param scalesLoss whether the loss is computed in float16
+ * @param countedTerms how many terms of the loss are means over labels whose number varies
+ * @param integers the buffers whose whole numbers may need more than one float
  * @param blueprint lets the model's adapter build it without the files that {@code model()} reads; null if it cannot
  * @param derivedColumns the predicted columns whose names follow that of the column {@code prediction}
  * @param requirements the packages that the model needs beside PyTorch, as pip names them
@@ -45,6 +49,8 @@ import org.quorumsgd.vector.ZeroVector;
  * @param zeroBatchIndex whether Lightning's {@code predict_step} gets the index 0 for every minibatch
  * @param ignoresSftArguments whether the arguments that only an {@code SFTConfig} has, and those for accelerate, have no effect
  * @param plainTexts whether a language model's texts get only the tokenizer's own special tokens and cuts, and its answers lose all special tokens
+ * @param cutsPromptEnd whether a prompt that is too long loses the side that the tokenizer names
+ * @param floatDecimals whether decimals without a fraction become floats too
  */
 public record Layout(
         long seed,
@@ -57,6 +63,11 @@ public record Layout(
         @Nullable Long ignoredLabel,
         @Nullable List<Direction> directions,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean scalesLoss,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int countedTerms,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        List<String> integers,
+
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String blueprint,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
@@ -69,7 +80,9 @@ public record Layout(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean skipsRecognition,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean zeroBatchIndex,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ignoresSftArguments,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean plainTexts)
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean plainTexts,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean cutsPromptEnd,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean floatDecimals)
         implements Serializable {
     /** What a manifest calls the subject of {@link #sha256}. */
     public static final String DESCRIPTION = "the model's shapes and frozen values";
@@ -83,9 +96,20 @@ public record Layout(
      */
     public record Direction(String name, List<Integer> axes, boolean iterated) implements Serializable {}
 
-    /** Returns the length of an agent's running statistics. The state of {@code loss_scale.py} follows the buffers; it starts at 0 and is not saved. */
+    /** Returns the length of an agent's running statistics. What {@code extras.py} describes follows the buffers, and starts at 0. */
     public int statisticsLength() {
-        return length(buffers) + (scalesLoss ? 2 : 0);
+        return remaindersBegin() + 2 * length(integerBuffers());
+    }
+
+    /** Returns where the two floats begin that complete each of the {@link #integers}. */
+    public int remaindersBegin() {
+        return length(buffers) + (scalesLoss ? 2 : 0) + (countedTerms > 0 ? 1 + countedTerms : 0);
+    }
+
+    private List<Safetensors.Tensor> integerBuffers() {
+        return buffers.stream()
+                .filter(buffer -> integers != null && integers.contains(buffer.name()))
+                .toList();
     }
 
     /** Returns the buffers that are not those of batch normalisation, and so may count or remember single steps. */
@@ -131,16 +155,41 @@ public record Layout(
 
     /** Writes parameters and buffers as safetensors, under their names in the module. */
     void write(OutputStream out, Model model) throws IOException {
-        float[] ofBuffers = Arrays.copyOf(model.statistics().hostValues(), length(buffers));
+        float[] statistics = Arrays.copyOf(model.statistics().hostValues(), statisticsLength());
+        Map<String, Integer> begins = begins(buffers);
+        Map<String, Integer> remainders = begins(integerBuffers());
+        List<Safetensors.Tensor> ofFloats = buffers.stream()
+                .filter(buffer -> !remainders.containsKey(buffer.name()))
+                .toList();
+        Map<Safetensors.Tensor, long[]> exact = new LinkedHashMap<>();
+        for (Safetensors.Tensor buffer : integerBuffers()) {
+            int begin = Objects.requireNonNull(begins.get(buffer.name()));
+            int rest = remaindersBegin() + 2 * Objects.requireNonNull(remainders.get(buffer.name()));
+            exact.put(
+                    buffer,
+                    IntStream.range(0, (int) buffer.length())
+                            .mapToLong(i -> whole(statistics[begin + i])
+                                    + whole(statistics[rest + 2 * i])
+                                    + whole(statistics[rest + 2 * i + 1]))
+                            .toArray());
+        }
         Safetensors.begin(
                 out,
-                tensors(),
+                exact,
+                Stream.concat(parameters.stream(), ofFloats.stream()).toList(),
                 Map.of("format", "pt"),
-                (long) model.parameters().length() + ofBuffers.length);
+                (long) model.parameters().length() + length(ofFloats));
         for (int slice = 0; slice < Slices.count(dimension()); slice++) {
             Npy.append(out, Slices.of(model.parameters(), slice));
         }
-        Npy.append(out, ofBuffers);
+        for (Safetensors.Tensor buffer : ofFloats) {
+            int begin = Objects.requireNonNull(begins.get(buffer.name()));
+            Npy.append(out, Arrays.copyOfRange(statistics, begin, begin + (int) buffer.length()));
+        }
+    }
+
+    private static long whole(float value) {
+        return (long) Math.rint(value);
     }
 
     /**
@@ -151,25 +200,40 @@ public record Layout(
     Model read(String file, InputStream in) throws IOException {
         try (FileVector ofParameters = FileVector.unfilled(dimension());
                 FileVector statistics = FileVector.of(new ZeroVector(statisticsLength()))) {
-            Map<String, Destination> places = new HashMap<>(destinations(parameters, ofParameters));
-            places.putAll(destinations(buffers, statistics));
-            Safetensors.read(file, in, tensors(), PIECE_LENGTH, (tensor, begin, values) -> {
-                Destination place = Objects.requireNonNull(places.get(tensor.name()));
-                place.vector.write(place.begin + begin, FloatBuffer.wrap(values));
+            Map<String, Integer> begins = begins(tensors());
+            Map<String, Integer> remainders = begins(integerBuffers());
+            Safetensors.Pieces floats = (tensor, begin, values) -> {
+                int place = Objects.requireNonNull(begins.get(tensor.name())) + begin;
+                boolean isBuffer = place >= dimension();
+                (isBuffer ? statistics : ofParameters)
+                        .write(isBuffer ? place - dimension() : place, FloatBuffer.wrap(values));
+            };
+            Safetensors.read(file, in, tensors(), PIECE_LENGTH, floats, (tensor, values) -> {
+                float[] nearest = new float[values.length];
+                float[] rest = new float[2 * values.length];
+                for (int i = 0; i < values.length; i++) {
+                    nearest[i] = Math.min((float) values[i], Math.nextDown(0x1p63f));
+                    rest[2 * i] = (float) (values[i] - whole(nearest[i]));
+                    rest[2 * i + 1] = (float) (values[i] - whole(nearest[i]) - whole(rest[2 * i]));
+                }
+                floats.take(tensor, 0, nearest);
+                Integer begin = remainders.get(tensor.name());
+                if (begin != null) {
+                    statistics.write(remaindersBegin() + 2 * begin, FloatBuffer.wrap(rest));
+                }
             });
             return new Model(DriverVector.of(ofParameters), DriverVector.of(statistics));
         }
     }
 
-    private record Destination(FileVector vector, int begin) {}
-
-    private static Map<String, Destination> destinations(List<Safetensors.Tensor> tensors, FileVector vector) {
-        Map<String, Destination> places = new HashMap<>();
+    /** Returns where each tensor begins in the vector of them all. */
+    private static Map<String, Integer> begins(List<Safetensors.Tensor> tensors) {
+        Map<String, Integer> begins = new HashMap<>();
         int begin = 0;
         for (Safetensors.Tensor tensor : tensors) {
-            places.put(tensor.name(), new Destination(vector, begin));
+            begins.put(tensor.name(), begin);
             begin += Math.toIntExact(tensor.length());
         }
-        return places;
+        return begins;
     }
 }

@@ -82,11 +82,12 @@ public record PythonCode(String reference, byte[] content, List<String> argument
             boolean skipsRecognition,
             boolean zeroBatchIndex,
             boolean ignoresSftArguments,
-            boolean plainTexts)
+            boolean plainTexts,
+            boolean cutsPromptEnd)
             implements Serializable {
         /** Returns that of a model which is to be trained. */
         static Run of(Map<String, List<Integer>> shapes) {
-            return new Run(shapes, null, false, false, false, false);
+            return new Run(shapes, null, false, false, false, false, false);
         }
 
         static Run of(Layout layout, @Nullable String blueprint) {
@@ -96,7 +97,8 @@ public record PythonCode(String reference, byte[] content, List<String> argument
                     layout.skipsRecognition(),
                     layout.zeroBatchIndex(),
                     layout.ignoresSftArguments(),
-                    layout.plainTexts());
+                    layout.plainTexts(),
+                    layout.cutsPromptEnd());
         }
     }
 

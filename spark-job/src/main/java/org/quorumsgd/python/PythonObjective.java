@@ -50,7 +50,12 @@ final class PythonObjective implements Objective {
         this.streams = new RandomStreams(configuration.value(Keys.SEED));
         problem.trial().model().open(worker);
         problem.trial().findings().allowIn(worker);
-        worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps(), problem.hasScaledRates());
+        worker.send(
+                "plan",
+                problem.scheduler().steps(),
+                problem.scheduler().epochSteps(),
+                problem.hasScaledRates(),
+                rows.agents());
         int size = worker.map(
                 TRAINING, problem.partitionsOf(agent).mapToObj(rows::training).toList());
         for (Split split : Split.values()) {

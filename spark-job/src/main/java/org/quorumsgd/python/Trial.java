@@ -72,6 +72,7 @@ public record Trial(
      * @param prepares whether the model has a function {@code prepare}
      * @param hasParts whether its loss returns a dict
      * @param metricNames those of that dict's numbers and of the function {@code metrics}; null if they are not known yet
+     * @param synchronizedNorm the name of a SyncBatchNorm that gets fewer than 16 rows at a time, or null
      * @param embeddings the trained parameters whose rows are looked up
      */
     public record Findings(
@@ -97,6 +98,7 @@ public record Trial(
             boolean hasParts,
             @Nullable List<String> metricNames,
             OptimiserTraits traits,
+            @Nullable String synchronizedNorm,
             List<String> embeddings,
             List<String> warnings,
             Fingerprint fingerprint)

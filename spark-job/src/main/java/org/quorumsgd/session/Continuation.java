@@ -72,7 +72,8 @@ record Continuation(Manifest before, Optional<String> begunWith, Set<Quirk> quir
         boolean isPython =
                 run.experiment().configuration().value(Keys.MODEL_PYTHON).isPresent();
         return !before.quirks().contains(isPython ? Quirk.SCALED_RATES : Quirk.OTHER_BINS_AND_SCALES)
-                && data.hasSameRecords(loaded)
+                // Copies are dealt in another way now, which means nothing to a PyTorch model.
+                && (data.hasSameRecords(loaded) || (isPython && loaded.copies() > 0))
                 && before.parameters() == loaded.problem().dimension();
     }
 }

@@ -87,7 +87,7 @@ final class OwnMetrics {
                 CUT_PROMPTS,
                 0,
                 "Prompts lose their end at max_length or the model's limit",
-                "of the rows so far. Raise max_length, or keep their ends with the tokenizer's truncation_side='left' and no SFTConfig");
+                "of the rows so far. Raise max_length, or leave out truncation_mode");
         return values;
     }
 

@@ -11,6 +11,7 @@ import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.SelectionMetric;
@@ -100,6 +101,7 @@ final class TrainingRun {
     private final long begin = System.nanoTime();
     private Selection selection;
     private boolean isAtLimit;
+    private boolean hasMetLabel;
     private double roundSeconds;
     private double overheadSeconds;
 
@@ -158,6 +160,7 @@ final class TrainingRun {
                     return outcome(RunStatus.INTERRUPTED, last, null);
                 }
                 MeasuredRound round = round();
+                requireLabels(round.record());
                 observer.completed(round);
                 progress.add(selection);
                 tooFew.add(
@@ -180,6 +183,19 @@ final class TrainingRun {
             }
         }
         return outcome(RunStatus.DONE, last, null);
+    }
+
+    /** A minibatch without labels has the loss 0 and no gradient. Of the rounds before a resume, only the validation rows tell. */
+    private void requireLabels(RoundRecord round) {
+        hasMetLabel |= round.trainLoss() != 0 || round.gradientNorm() != 0;
+        boolean isKnown = stepsBefore == 0 || validation.count() == 0;
+        if (hasEnded()
+                && !hasMetLabel
+                && isKnown
+                && configuration.value(Keys.MODEL_PYTHON).isPresent()) {
+            throw InvalidInputException.of("Invalid labels: none in any of the " + loop.step()
+                    + " steps (expected some that the loss does not ignore; look at the label column and its masks)");
+        }
     }
 
     /** Returns whether the run has done its planned rounds, has reached a limit or has used up its patience. */
@@ -289,6 +305,12 @@ final class TrainingRun {
                             + ", so no model can be selected. Look for "
                             + (Double.isNaN(validation.meanLoss()) ? "missing values in" : "a missing class among")
                             + " the validation rows");
+        }
+        if (loop.rounds() >= plannedRounds()
+                && !rules.keepsBest()
+                && validation.count() > 0
+                && Double.isNaN(validation.meanLoss())) {
+            throw new DivergedException("The validation loss is NaN after the last round");
         }
         selection = rules.next(selection, new Candidate(loop.rounds(), loop.step(), figure, loop.reported()));
         exchange.retain(selection.parameters());

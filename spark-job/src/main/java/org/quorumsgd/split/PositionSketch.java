@@ -3,6 +3,7 @@ package org.quorumsgd.split;
 import com.clearspring.analytics.stream.cardinality.CardinalityMergeException;
 import com.clearspring.analytics.stream.cardinality.HyperLogLog;
 import java.io.Serializable;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -14,9 +15,16 @@ public final class PositionSketch implements Serializable {
     private static final long serialVersionUID = 1L;
     private static final int SAMPLE = 256;
 
+    /** So many copies of a row stay on one side of the split. */
+    static final int TOGETHER = 32;
+
+    /** Positions are counted in so many intervals. */
+    static final int BUCKETS = 4096;
+
     /** The standard error is 1.6 %. */
     private final HyperLogLog distinct = new HyperLogLog(12);
 
+    private final long[] buckets = new long[BUCKETS];
     private final TreeSet<Double> smallest = new TreeSet<>();
     private double limit = Double.POSITIVE_INFINITY;
     private double largest = Double.NEGATIVE_INFINITY;
@@ -29,6 +37,7 @@ public final class PositionSketch implements Serializable {
             hasMissing = true;
         } else if (!Double.isNaN(row.getDouble(place))) {
             rows++;
+            buckets[Math.floorMod((long) (row.getDouble(place) * BUCKETS), BUCKETS)]++;
             distinct.offerHashed((long) (row.getDouble(place) * 0x1p53) << 11);
         }
     }
@@ -51,6 +60,7 @@ public final class PositionSketch implements Serializable {
 
     public void add(PositionSketch other) {
         rows += other.rows;
+        Arrays.setAll(buckets, i -> buckets[i] + other.buckets[i]);
         other.smallest.forEach(this::keep);
         largest = Math.max(largest, other.largest);
         hasMissing |= other.hasMissing;
@@ -63,6 +73,13 @@ public final class PositionSketch implements Serializable {
 
     /** Returns whether {@link SplitFitter#confirmed} would change nothing. Its limit of one half is six standard errors of both estimates away. */
     public boolean showsDistinctRows() {
-        return !hasMissing && distinct.cardinality() >= 0.75 * rows;
+        return !hasMissing
+                && distinct.cardinality() >= 0.75 * rows
+                && !hasFrequentRow(Arrays.stream(buckets).max().orElseThrow(), rows);
+    }
+
+    /** Returns whether the fullest interval holds about a thousandth of all rows, which chance would not give it. */
+    static boolean hasFrequentRow(long fullest, long rows) {
+        return fullest > TOGETHER + rows / 1000;
     }
 }

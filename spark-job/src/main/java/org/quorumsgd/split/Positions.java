@@ -61,7 +61,17 @@ final class Positions {
                     .map(Positions::exact)
                     .toArray(Column[]::new);
             Column copy = functions.row_number().over(Window.partitionBy(hash).orderBy(xxhash64(exact)));
-            return uniform(xxhash64(hash, copy));
+            Column numbered = xxhash64(hash, copy);
+            return uniform(
+                    rule.together() == null
+                            ? numbered
+                            : when(
+                                            functions
+                                                    .count("*")
+                                                    .over(Window.partitionBy(hash))
+                                                    .leq(rule.together()),
+                                            hash)
+                                    .otherwise(numbered));
         }
         return uniform(hash);
     }

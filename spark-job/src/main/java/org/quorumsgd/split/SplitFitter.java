@@ -197,7 +197,11 @@ public final class SplitFitter {
     private SplitRule atRandom(SplitRule asked, Optional<SplitRule> inherited) {
         SplitRule own = asked.atRandom();
         if (inherited.isPresent() && Double.isFinite(inherited.get().trainingEnd())) {
-            return after(inherited.get(), inherited.get().numbered() ? own.withCopiesNumbered() : own);
+            return after(
+                    inherited.get(),
+                    inherited.get().numbered()
+                            ? own.withCopiesNumbered(inherited.get().together())
+                            : own);
         }
         inherited.ifPresent(rule -> leaks("it held out no rows"));
         presumesDistinctRows = true;
@@ -212,10 +216,18 @@ public final class SplitFitter {
         SplitRule asked = presumed.rule();
         Row counts = TaskErrors.unwrapped(
                 () -> table.select(Positions.of(table.schema(), asked).as("position"))
+                        .groupBy(functions.floor(col("position").multiply(PositionSketch.BUCKETS)))
                         .agg(
-                                functions.count("*"),
-                                functions.count("position"),
-                                functions.approx_count_distinct(col("position")))
+                                functions.count("*").as("rows"),
+                                functions.count("position").as("placed"),
+                                functions.approx_count_distinct(col("position")).as("different"))
+                        .agg(
+                                functions.sum("rows"),
+                                functions.sum("placed"),
+                                functions.sum("different"),
+                                functions.max("placed"))
+                        .na()
+                        .fill(0)
                         .head());
         if (counts.getLong(1) < counts.getLong(0)) {
             throw Boundaries.missing(asked, counts.getLong(0) - counts.getLong(1));
@@ -227,7 +239,13 @@ public final class SplitFitter {
                     + asked.columns().get(0) + ", whose values repeat (expected one for each row; "
                     + Keys.DATA_ENTITY_COLUMN.name() + " keeps rows together)");
         }
-        return isMostlyCopies ? split(asked.withCopiesNumbered()) : presumed;
+        if (isMostlyCopies) {
+            return split(asked.withCopiesNumbered(null));
+        }
+        // A frequent row will come again. Without it, the model would learn that its features never have its label.
+        boolean hasFrequentRow = PositionSketch.hasFrequentRow(counts.getLong(3), counts.getLong(0))
+                && !asked.notFeatures().containsAll(asked.columns());
+        return hasFrequentRow ? split(asked.withCopiesNumbered(PositionSketch.TOGETHER)) : presumed;
     }
 
     private SplitRule inOrder(SplitRule asked, TableSplit open, Optional<SplitRule> inherited) {

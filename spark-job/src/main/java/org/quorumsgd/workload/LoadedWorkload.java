@@ -28,6 +28,7 @@ import org.quorumsgd.vector.Vector;
  * @param warnings those that only partitioning the data has shown
  * @param decisions the {@link RecordedTable}, in the order in which they are written
  * @param recordsSha256 of a table as the agents hold it; see {@link org.quorumsgd.config.Quirk#HASHED_RECORDS}
+ * @param copies its training rows that repeat another
  */
 public record LoadedWorkload(
         Problem problem,
@@ -36,14 +37,15 @@ public record LoadedWorkload(
         Optional<Supplier<Comparison>> comparison,
         List<String> warnings,
         Map<String, byte[]> decisions,
-        String recordsSha256) {
+        String recordsSha256,
+        long copies) {
     /** Makes a workload whose model files need no calibration. */
     LoadedWorkload(
             Problem problem,
             Map<String, String> dataSha256,
             Map<String, ModelWriter> modelFiles,
             Optional<Supplier<Comparison>> comparison) {
-        this(problem, dataSha256, task -> modelFiles, comparison, List.of(), Map.of(), "");
+        this(problem, dataSha256, task -> modelFiles, comparison, List.of(), Map.of(), "", 0);
     }
 
     public LoadedWorkload {

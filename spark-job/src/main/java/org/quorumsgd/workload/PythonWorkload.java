@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
@@ -172,6 +173,12 @@ record PythonWorkload(
                     Keys.EXCHANGE_DELAY,
                     "0, because the buffer " + findings.layout().ownBuffers().get(0) + " would miss the delayed steps");
         }
+        if (findings.synchronizedNorm() != null && configuration.value(Keys.AGENTS) > 1) {
+            problems.invalid(
+                    "layer " + findings.synchronizedNorm(),
+                    "SyncBatchNorm, but agents share no statistics within a step",
+                    "at least 16 rows for each agent at a time, one agent, or GroupNorm");
+        }
         List<String> names = findings.metricNames();
         for (Key<Optional<String>> key : List.of(Keys.PYTHON_MAXIMIZE, Keys.PYTHON_MINIMIZE)) {
             if (names != null
@@ -272,9 +279,14 @@ record PythonWorkload(
                                 name -> dilutes
                                         && (!configuration.steersGain() || configuration.pullsAllTheWay())
                                         && trial.findings().embeddings().contains(name)),
-                        spans(
-                                layout.buffers(),
-                                name -> !name.endsWith("running_mean") && !name.endsWith("running_var")));
+                        Stream.concat(
+                                        spans(
+                                                layout.buffers(),
+                                                name -> !name.endsWith("running_mean") && !name.endsWith("running_var"))
+                                                .stream(),
+                                        Stream.of(
+                                                new Merging.Span(layout.remaindersBegin(), layout.statisticsLength())))
+                                .toList());
     }
 
     /** An optimiser without a rate, or one that finds its own, reports 1. */
@@ -512,6 +524,7 @@ record PythonWorkload(
                 Optional.empty(),
                 List.of(),
                 decisions,
-                rows.sha256());
+                rows.sha256(),
+                rows.copies());
     }
 }

@@ -311,7 +311,8 @@ record TableWorkload(
                 Optional.empty(),
                 dealt.warnings(),
                 decisions(trained),
-                dealt.sha256());
+                dealt.sha256(),
+                dealt.table().copies());
     }
 
     /** A warm start's members keep the encodings that they have. */

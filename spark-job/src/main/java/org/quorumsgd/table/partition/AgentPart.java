@@ -15,6 +15,7 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Part;
+import org.quorumsgd.split.SpreadCopies;
 import org.quorumsgd.table.scan.Moments;
 import org.quorumsgd.table.scan.TableScan;
 
@@ -62,9 +63,9 @@ record AgentPart(
         long largest = Long.MAX_VALUE;
         long training = 0;
         long bytes = 0;
-        long previous = 0;
+
         long copies = 0;
-        long mostCopies = 0;
+
         long checksum = 0;
         MessageDigest digest = newDigest();
         try (OutputStream forTraining = open(files, directory, names[0]);
@@ -90,9 +91,7 @@ record AgentPart(
                 if (part == Part.TRAINING) {
                     training++;
                     bytes += record.length;
-                    copies = row.getLong(TableDealer.HASH) == previous ? copies + 1 : 1;
-                    previous = row.getLong(TableDealer.HASH);
-                    mostCopies = Math.max(mostCopies, copies);
+                    copies += SpreadCopies.isFurtherCopy(row) ? 1 : 0;
                     float[] values = RecordCoder.floats(record);
                     labels.add(values);
                     long key =
@@ -110,7 +109,7 @@ record AgentPart(
             }
         }
         return new AgentPart(
-                new DealtTable.Piece(names[0], names[1], names[2], training, bytes, mostCopies),
+                new DealtTable.Piece(names[0], names[1], names[2], training, bytes, copies),
                 moments,
                 labels,
                 sample,

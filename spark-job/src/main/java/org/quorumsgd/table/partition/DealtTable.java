@@ -54,7 +54,7 @@ public record DealtTable(
         implements DealtExamples {
     /** The names of the files that one task has written. */
     public record Piece(
-            String training, String validation, String test, long trainingRows, long trainingBytes, long mostCopies)
+            String training, String validation, String test, long trainingRows, long trainingBytes, long copies)
             implements java.io.Serializable {}
 
     /** An agent's rows. */
@@ -110,20 +110,27 @@ public record DealtTable(
                 run.value(Keys.GROUPS));
     }
 
-    /** The order decides the result, so it follows from the size of the rows and not from a machine's memory. Copies of a row lie together, and must not fill a block. */
+    /** The order decides the result, so it follows from the size of the rows and not from a machine's memory. */
     private static Shuffle shuffle(List<Part> parts, Configuration run) {
         long bytes = parts.stream()
                 .flatMap(part -> part.pieces().stream())
                 .mapToLong(Piece::trainingBytes)
                 .sum();
         boolean isLarge = bytes > 1L << 30;
-        boolean isMixed =
-                parts.stream().flatMap(part -> part.pieces().stream()).allMatch(piece -> piece.mostCopies() <= 1024);
-        return isLarge && isMixed && run.value(Keys.SHUFFLE) == Shuffle.AUTO ? Shuffle.BLOCKS : run.value(Keys.SHUFFLE);
+
+        return isLarge && run.value(Keys.SHUFFLE) == Shuffle.AUTO ? Shuffle.BLOCKS : run.value(Keys.SHUFFLE);
     }
 
     private static long trainingRows(List<Part> parts) {
         return parts.stream().mapToLong(Part::trainingRows).sum();
+    }
+
+    /** Returns the number of training rows that repeat another. */
+    public long copies() {
+        return parts.stream()
+                .flatMap(part -> part.pieces().stream())
+                .mapToLong(Piece::copies)
+                .sum();
     }
 
     /** Returns the same rows for the agents of a run. Their records hold the indices of categories, so the vocabularies are not sent again. */

@@ -7,6 +7,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.split.SpreadCopies;
 import org.quorumsgd.table.fit.RecordHeader;
 import org.quorumsgd.table.scan.CodeDetection;
 import org.quorumsgd.table.scan.LongSums;
@@ -61,26 +62,17 @@ sealed interface Folds extends Serializable {
     record Drawn(int count, boolean separatesCopies) implements Folds {
         @Override
         public ToIntBiFunction<InternalRow, float[]> ofPartition() {
-            return new ToIntBiFunction<>() {
-                private long previous;
-                private long copies;
-
-                @Override
-                public int applyAsInt(InternalRow row, float[] record) {
-                    if (!TableDealer.isTraining(row)) {
-                        return NONE;
-                    }
-                    long hash = row.getLong(TableDealer.HASH);
-                    copies = separatesCopies && hash == previous ? copies + 1 : 0;
-                    previous = hash;
-                    // Small salts would repeat the draws of the split.
-                    return Math.floorMod(
-                            row.isNullAt(TableDealer.ENTITY)
-                                    ? RandomStreams.absorb(hash, -100 - copies)
-                                    : RandomStreams.absorb(
-                                            0, Double.doubleToLongBits(row.getDouble(TableDealer.ENTITY))),
-                            count);
+            return (row, record) -> {
+                if (!TableDealer.isTraining(row)) {
+                    return NONE;
                 }
+                long hash = separatesCopies ? SpreadCopies.place(row) : row.getLong(TableDealer.HASH);
+                // Small salts would repeat the draws of the split.
+                return Math.floorMod(
+                        row.isNullAt(TableDealer.ENTITY)
+                                ? RandomStreams.absorb(hash, -100)
+                                : RandomStreams.absorb(0, Double.doubleToLongBits(row.getDouble(TableDealer.ENTITY))),
+                        count);
             };
         }
 

@@ -25,6 +25,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.run.Part;
+import org.quorumsgd.split.SpreadCopies;
 import org.quorumsgd.table.fit.RecordHeader;
 import org.quorumsgd.table.select.Role;
 import org.quorumsgd.table.select.RowHash;
@@ -32,7 +33,7 @@ import org.quorumsgd.table.select.RowSplit;
 import org.quorumsgd.task.Task;
 
 /**
- * Sends every row to its agent, by its hash, and has the agents' rows written in the order of their hashes: one shuffle of the table.
+ * Sends every row to its agent, by its hash, and has the agents' rows written in the order of {@link SpreadCopies}.
  *
  * @param coder holds the vocabularies, which each executor receives and indexes once
  */
@@ -63,7 +64,7 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split)
 
     /** Returns the records in pieces, whose number is a multiple of the agents. Jobs on them share one scan of the table. */
     JavaRDD<InternalRow> shuffled(Dataset<Row> selected, int pieces) {
-        return inTurn(selected, pieces).queryExecution().toRdd().toJavaRDD();
+        return SpreadCopies.of(coded(selected), pieces);
     }
 
     /**
@@ -98,8 +99,7 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split)
                 .collect();
     }
 
-    /** Partitions the rows by their hash, and sorts each partition by it. */
-    private Dataset<Row> inTurn(Dataset<Row> selected, int partitions) {
+    private Dataset<Row> coded(Dataset<Row> selected) {
         RDD<InternalRow> records = selected.queryExecution()
                 .toRdd()
                 .toJavaRDD()
@@ -108,9 +108,7 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split)
                 .filter(row -> !row.isNullAt(Role.LABEL.place()))
                 .mapPartitions(this::records)
                 .rdd();
-        return SparkLine.table(selected.sparkSession(), records, DEALT)
-                .repartition(partitions, functions.col("hash"))
-                .sortWithinPartitions("hash", "record", "part", "entity");
+        return SparkLine.table(selected.sparkSession(), records, DEALT);
     }
 
     /** See {@link TablePartitioner#test}. */
@@ -124,8 +122,10 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split)
                 .add(TablePartitioner.WEIGHT, DataTypes.FloatType);
         List<String> names = new ArrayList<>(task.classes());
         RecordHeader header = coder.value().header();
-        return inTurn(selected, agents)
+        return coded(selected)
                 .filter(functions.col("part").equalTo(Part.TEST.ordinal()))
+                .repartition(agents, functions.col("hash"))
+                .sortWithinPartitions("hash", "record")
                 .map((MapFunction<Row, Row>) row -> decoded(row.getAs(RECORD), header, names), Encoders.row(schema));
     }
 

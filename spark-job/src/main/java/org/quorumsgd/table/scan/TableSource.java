@@ -155,8 +155,10 @@ public record TableSource(
                         plan.target().loss(),
                         plan.target().range())
                 .run();
-        // Copies have one hash, which would give them all to one agent.
-        return columns.binned() && source.scan().isMostlyCopies()
+        // This split goes by the hash, and would keep whole combinations of features and label from training.
+        return columns.binned()
+                        && confirmed.rule().by() == SplitBy.FEATURES
+                        && source.scan().isMostlyCopies()
                 ? source.again(RowHash.withCopyNumbers(source.rows), hash.withCopiesNumbered(), List.of())
                 : source;
     }

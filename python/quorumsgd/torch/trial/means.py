@@ -1,0 +1,96 @@
+"""Finds out over what a loss takes its mean."""
+
+from contextlib import suppress
+
+import pyarrow as pa
+import torch
+
+from quorumsgd.torch.definition import seed_all
+from quorumsgd.torch.label_counts import KEY, Term
+from quorumsgd.torch.network import Network
+from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch.rows import Table
+
+# With fewer rows, the statistics of one agent are no substitute for those of all.
+_ROWS_OF_A_NORM = 16
+_SEEDS = 4
+# A share of the loss that rounding and small penalties on a whole minibatch may explain.
+_SLACK = 0.05
+
+
+def counted_terms(network: Network, sample: Table, batch_size: int) -> int:
+    """Returns the number of means in the loss, if some are over a varying number of labels, and otherwise 0."""
+    size = network.definition.at_once(batch_size)
+    batches = [
+        sample.take([(begin + row) % len(sample) for row in range(size)]) for begin in range(0, len(sample), size)
+    ]
+    if network.definition.adapter.counts_labels is not None:
+        return int(network.definition.adapter.counts_labels)
+    passes = [(_terms(network, batches[0]), size)]
+    if passes[0][0] and not _is_compiled(network.module):  # Each new size would be compiled.
+        passes += [(_terms(network, each), size) for each in batches[1:]]
+        for row in range(len(sample) if size > 1 else 0):
+            with suppress(ValueError, RuntimeError, IndexError):  # Some models need several rows.
+                passes.append((_terms(network, sample.take([row])), 1))
+    if len({len(terms) for terms, _ in passes}) > 1:  # The loss takes a mean for each row, and so counts rows.
+        return 0
+    varies = len({tuple(each.labels.item() / rows for each in terms) for terms, rows in passes}) > 1
+    return len(passes[0][0]) if varies or any(each.is_stated for each in passes[0][0]) else 0
+
+
+@torch.no_grad()
+def _terms(network: Network, batch: pa.RecordBatch) -> list[Term]:
+    seed_all(0, network.device)
+    try:
+        return network.counted_loss(network.rows(batch, training=True), watches=True)[1]
+    finally:
+        network.reset_buffers()
+
+
+def _is_compiled(module: torch.nn.Module) -> bool:
+    return any(hasattr(each, "_orig_mod") or each._compiled_call_impl for each in module.modules())
+
+
+def require_separate_rows(network: Network, sample: Table, batch_size: int) -> None:
+    """Rejects micro-batches unless the loss of some rows lies between that of their halves, as any mean does."""
+    size = network.definition.micro_batch_size
+    if not size or size >= batch_size:
+        return
+    half = max(1, size // 2)
+    first, second = ([row % len(sample) for row in range(begin, begin + half)] for begin in (0, half))
+    for halves in ((first, second), (first, first)):
+        try:
+            whole = _losses(network, sample, [halves[0] + halves[1]])
+            parts = _losses(network, sample, list(halves))
+        except (ValueError, RuntimeError, IndexError):  # Some models need more rows.
+            return
+        slack = _SLACK * parts.abs().max() + 2 * (whole.max() - whole.min()) + 1e-6
+        if whole.min() > parts.max() + slack or whole.max() < parts.min() - slack:
+            raise RejectedError(
+                "micro_batch_size",
+                f"{size}, but the loss of {2 * half} rows is {whole[0]:.3g} and that of their halves"
+                f" {parts[0]:.3g} and {parts[_SEEDS]:.3g}",
+                f"none for a loss that compares rows with each other, or is no mean over rows or its {KEY}",
+            )
+
+
+@torch.no_grad()
+def _losses(network: Network, sample: Table, parts: list[list[int]]) -> torch.Tensor:
+    """Returns the loss of each part with several seeds, because it may draw random numbers."""
+    losses = []
+    for part in parts:
+        for seed in range(_SEEDS):
+            seed_all(seed, network.device)
+            losses.append(network.loss(network.rows(sample.take(part), key=seed)).item())
+            network.reset_buffers()
+    return torch.tensor(losses)
+
+
+def starved_norm(network: Network, batch_size: int) -> str | None:
+    """Returns the name of a SyncBatchNorm in training mode that gets too few rows from one agent."""
+    names = (
+        name
+        for name, each in network.module.named_modules()
+        if isinstance(each, torch.nn.SyncBatchNorm) and each.training
+    )
+    return next(names, None) if network.definition.at_once(batch_size) < _ROWS_OF_A_NORM else None

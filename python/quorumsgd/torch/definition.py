@@ -55,6 +55,12 @@ class Definition:
     prepare: Callable[[Rows], Mapping[str, Any]] | None = None
     adapter: Adapter = field(default_factory=Adapter)
 
+    @property
+    def counts_labels(self) -> bool | None:
+        """The adapter's answer, unless it has none to count and the user has replaced its loss."""
+        is_replaced = self.loss != getattr(self.adapter, "loss", None)
+        return None if is_replaced and not self.adapter.counts_labels else self.adapter.counts_labels
+
     def at_once(self, batch_size: int) -> int:
         """Returns the number of rows that go through the module at a time."""
         return min(batch_size, self.micro_batch_size or self.adapter.micro_batch_size or batch_size)

@@ -37,7 +37,7 @@ def sums(
     total, errors, counted, weights = 0.0, 0, 0, 0.0
     with network.unchanged():
         for batch in _Minibatches(network, table, batch_size, key):
-            mean, terms = network.counted_loss(batch, watches=network.counts_labels)
+            mean, terms = network.counted_loss(batch, watches=network.counts_labels and not network.has_other_terms)
             loss, count = mean.item(), batch.size
             if math.isnan(loss):
                 loss = network.defined_loss(batch._fresh())

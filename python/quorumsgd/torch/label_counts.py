@@ -19,12 +19,13 @@ _MEMORY = 1000
 class Term(NamedTuple):
     """A mean in a loss."""
 
-    # Where its gradient begins; None if it has none.
+    value: Tensor
+    # Where its gradient begins, also if the value is changed in place; None if it has none.
     node: Any
     # The number of its labels, or the sum of their weights.
     labels: Tensor
-    # Whether its arguments say that it counts something else than its targets.
-    is_stated: bool = True
+    # The number of its targets; None if its arguments say that it counts something else.
+    targets: int | None = None
 
 
 class CrossEntropies(TorchFunctionMode):
@@ -41,12 +42,14 @@ class CrossEntropies(TorchFunctionMode):
         return result
 
     def _note(self, result: Tensor, target: Tensor, weight: Tensor | None, ignore_index: int, **others: Any) -> None:
+        if torch._C._functorch.is_functorch_wrapped_tensor(result):  # It is the mean of one row, inside vmap.
+            return
         if others["reduction"] == "mean" and result.ndim == 0 and not target.is_floating_point():
             known = target != ignore_index
             count = known.sum() if weight is None else (weight.detach()[(target * known).long()] * known).sum()
-            self.terms.append(
-                Term(result.grad_fn, count.float(), weight is not None or ignore_index != DEFAULT_IGNORED)
-            )
+            is_stated = weight is not None or ignore_index != DEFAULT_IGNORED
+            targets = None if is_stated else target.numel()
+            self.terms.append(Term(result.detach().clone(), result.grad_fn, count.float(), targets))
 
 
 class Balance:

@@ -34,6 +34,7 @@ class Layout(_RequiredLayout, total=False):
     directions: list[Direction] | None
     scalesLoss: bool
     countedTerms: int
+    hasOtherTerms: bool
     integers: list[str] | None
     blueprint: str | None
     derivedColumns: list[str]

@@ -51,6 +51,7 @@ class Network:
         self.scales_loss = bool(layout.get("scalesLoss"))
         self.extras = Extras(layout)
         self.counts_labels = bool(layout.get("countedTerms"))
+        self.has_other_terms = bool(layout.get("hasOtherTerms"))
         # The only agent of a run weighs its minibatches as a plain loop does.
         self.is_alone = True
         self._balance: Balance | None = None
@@ -336,6 +337,9 @@ class Network:
         if not (self._balance and terms):
             return loss, loss
         weight = self._balance.weigh(terms, part.size)
+        if self.has_other_terms:  # They keep their weight, so the gradient is at least as long as without the counts.
+            self._weight = (weight if self._weight is None else self._weight.maximum(weight)).clamp(min=1)
+            return loss, loss
         self._weight = share * weight + (0 if self._weight is None else self._weight)
         return loss, torch.where(weight > 0, loss.detach() * weight, 0)
 
@@ -366,15 +370,15 @@ class Network:
             return self.loss(rows), []
         adapter, found = self.definition.adapter, CrossEntropies()
         rows._ready()
-        with nullcontext() if adapter.counts_labels or self._label_count is not None else found:
+        with nullcontext() if adapter.counts_labels else found:
             loss = self.loss(rows)
         count = adapter.weight(rows) if adapter.counts_labels else self._label_count
         if count is None:
             return loss, found.terms
-        return loss, [Term(loss.grad_fn, torch.as_tensor(count, device=self.device).detach().float().reshape(()))]
+        return loss, [Term(loss, loss.grad_fn, torch.as_tensor(count, device=self.device).detach().float().reshape(()))]
 
     def loss(self, rows: Rows) -> Tensor:
-        loss = self.definition.loss(self.module, rows._ready())
+        loss, self._label_count = self.definition.loss(self.module, rows._ready()), None
         if not isinstance(loss, Tensor) and isinstance(loss, Mapping) and "loss" in loss:
             self.parts, self._label_count, loss = numbers_of(loss), loss.get(label_counts.KEY), loss["loss"]
         if not isinstance(loss, Tensor) or loss.numel() != 1:

@@ -122,7 +122,7 @@ def run(
     del reference, stepper  # The next step needs their memory.
     found = traits.of(network, position) | {"momentumGain": gain}
     network.load(position.reset(), buffers, training=True)
-    layout["countedTerms"] = means.counted_terms(network, sample, batch_size)
+    means.describe_counts(network, sample, batch_size, layout)
     starved_norm = means.starved_norm(network, batch_size)
     network.load(position, buffers, training=False)
     of_result = [

@@ -1,12 +1,15 @@
 """Finds out over what a loss takes its mean."""
 
 from contextlib import suppress
+from typing import NamedTuple
 
 import pyarrow as pa
 import torch
+from torch import Tensor
 
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.label_counts import KEY, Term
+from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Table
@@ -18,31 +21,45 @@ _SEEDS = 4
 _SLACK = 0.05
 
 
-def counted_terms(network: Network, sample: Table, batch_size: int) -> int:
-    """Returns the number of means in the loss, if some are over a varying number of labels, and otherwise 0."""
-    size = network.definition.at_once(batch_size)
-    batches = [
-        sample.take([(begin + row) % len(sample) for row in range(size)]) for begin in range(0, len(sample), size)
-    ]
-    if network.definition.adapter.counts_labels is not None:
-        return int(network.definition.adapter.counts_labels)
-    passes = [(_terms(network, batches[0]), size)]
-    if passes[0][0] and not _is_compiled(network.module):  # Each new size would be compiled.
-        passes += [(_terms(network, each), size) for each in batches[1:]]
-        for row in range(len(sample) if size > 1 else 0):
-            with suppress(ValueError, RuntimeError, IndexError):  # Some models need several rows.
-                passes.append((_terms(network, sample.take([row])), 1))
-    if len({len(terms) for terms, _ in passes}) > 1:  # The loss takes a mean for each row, and so counts rows.
-        return 0
-    varies = len({tuple(each.labels.item() / rows for each in terms) for terms, rows in passes}) > 1
-    return len(passes[0][0]) if varies or any(each.is_stated for each in passes[0][0]) else 0
+class _Pass(NamedTuple):
+    loss: Tensor
+    terms: list[Term]
+    rows: int
+
+
+def describe_counts(network: Network, sample: Table, batch_size: int, layout: Layout) -> None:
+    """Sets the number of means in the loss, if some are over a varying number of labels."""
+    if network.definition.counts_labels is not None:
+        layout["countedTerms"] = int(network.definition.counts_labels)
+        return
+    passes = _passes(network, sample, network.definition.at_once(batch_size))
+    if len({len(each.terms) for each in passes}) > 1:  # The loss takes a mean for each row, and so counts rows.
+        return
+    varies = len({tuple(term.labels.item() / each.rows for term in each.terms) for each in passes}) > 1
+    if varies or any(term.labels.item() != term.targets for each in passes for term in each.terms):
+        layout["countedTerms"] = len(passes[0].terms)
+        shares = torch.tensor([float(sum(term.value for term in each.terms) / each.loss) for each in passes])
+        layout["hasOtherTerms"] = len(passes[0].terms) > 1 or bool(((shares - 1).abs() > _SLACK).any())
+
+
+def _passes(network: Network, sample: Table, size: int) -> list[_Pass]:
+    begins = range(0, len(sample), size)
+    batches = [sample.take([(begin + row) % len(sample) for row in range(size)]) for begin in begins]
+    passes = [_pass(network, batches[0])]
+    if passes[0].terms:
+        passes += [_pass(network, each) for each in batches[1:]]
+        # A compiled module would be compiled again for single rows, and some models need several.
+        for row in range(0 if size == 1 or _is_compiled(network.module) else len(sample)):
+            with suppress(ValueError, RuntimeError, IndexError):
+                passes.append(_pass(network, sample.take([row])))
+    return passes
 
 
 @torch.no_grad()
-def _terms(network: Network, batch: pa.RecordBatch) -> list[Term]:
+def _pass(network: Network, batch: pa.RecordBatch) -> _Pass:
     seed_all(0, network.device)
     try:
-        return network.counted_loss(network.rows(batch, training=True), watches=True)[1]
+        return _Pass(*network.counted_loss(network.rows(batch, training=True), watches=True), batch.num_rows)
     finally:
         network.reset_buffers()
 
@@ -75,7 +92,7 @@ def require_separate_rows(network: Network, sample: Table, batch_size: int) -> N
 
 
 @torch.no_grad()
-def _losses(network: Network, sample: Table, parts: list[list[int]]) -> torch.Tensor:
+def _losses(network: Network, sample: Table, parts: list[list[int]]) -> Tensor:
     """Returns the loss of each part with several seeds, because it may draw random numbers."""
     losses = []
     for part in parts:

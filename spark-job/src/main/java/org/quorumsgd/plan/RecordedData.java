@@ -65,7 +65,7 @@ public record RecordedData(Manifest manifest, String same) {
         String rows = manifest.dataChecksums().get(Manifest.ROWS);
         if (rows != null && !rows.equals(workload.dataChecksums().get(Manifest.ROWS))) {
             // Where about half of the rows or more were copies, the checksum has counted their numbers too.
-            if (loaded.copies() > 0.4 * workload.examplesPerEpoch()) {
+            if (loaded.copies() > 0.4 * workload.examplesPerEpoch() || splitsFrequentRows(workload)) {
                 return false;
             }
             requireRecords(loaded);
@@ -86,6 +86,11 @@ public record RecordedData(Manifest manifest, String same) {
 
     private static String layout(LoadedWorkload loaded) {
         return loaded.dataSha256().getOrDefault(Layout.DESCRIPTION, "none");
+    }
+
+    /** Returns whether today's split is one that no run with {@link Quirk#HASHED_RECORDS} had. */
+    public static boolean splitsFrequentRows(Workload workload) {
+        return workload.split().filter(rule -> rule.together() != null).isPresent();
     }
 
     private void requireRecords(LoadedWorkload loaded) {

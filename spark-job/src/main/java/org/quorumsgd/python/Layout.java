@@ -40,6 +40,7 @@ import org.quorumsgd.vector.ZeroVector;
  * @param directions the buffers that hold unit vectors
  * @param scalesLoss whether the loss is computed in float16
  * @param countedTerms how many terms of the loss are means over labels whose number varies
+ * @param hasOtherTerms whether the loss also has terms beside these
  * @param integers the buffers whose whole numbers may need more than one float
  * @param blueprint lets the model's adapter build it without the files that {@code model()} reads; null if it cannot
  * @param derivedColumns the predicted columns whose names follow that of the column {@code prediction}
@@ -64,6 +65,7 @@ public record Layout(
         @Nullable List<Direction> directions,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean scalesLoss,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int countedTerms,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasOtherTerms,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
         List<String> integers,

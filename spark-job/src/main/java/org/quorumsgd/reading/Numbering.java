@@ -78,7 +78,8 @@ public record Numbering(int categories, String sha256) implements Serializable {
     }
 
     private static void add(Map<String, List<String>> found, String name, Metadata attribute) {
-        if (attribute.contains("vals")) {
+        // The ordered values of a Bucketizer are its boundaries, which may move.
+        if (attribute.contains("vals") && !(attribute.contains("ord") && attribute.getBoolean("ord"))) {
             List<String> categories = new ArrayList<>(List.of(attribute.getStringArray("vals")));
             categories.remove(UNKNOWN);
             found.put(name, categories);

@@ -74,6 +74,7 @@ record Continuation(Manifest before, Optional<String> begunWith, Set<Quirk> quir
         return !before.quirks().contains(isPython ? Quirk.SCALED_RATES : Quirk.OTHER_BINS_AND_SCALES)
                 // Copies are dealt in another way now, which means nothing to a PyTorch model.
                 && (data.hasSameRecords(loaded) || (isPython && loaded.copies() > 0))
+                && !RecordedData.splitsFrequentRows(run.experiment().workload())
                 && before.parameters() == loaded.problem().dimension();
     }
 }

@@ -3,9 +3,7 @@ package org.quorumsgd.dl4j.spark;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaRDD;
 import org.deeplearning4j.core.loader.DataSetLoader;
@@ -59,8 +57,7 @@ record FileMinibatches(List<List<Piece>> minibatches, int agents, Reader reader)
         List<FileSize> files =
                 new ArrayList<>(paths.map(path -> new FileSize(path, MinibatchBytes.examples(reader.read(path))))
                         .collect());
-        Random random = new Random(seed);
-        Collections.shuffle(files, random);
+        shuffle(files, seed);
         List<List<Piece>> minibatches = new ArrayList<>();
         int room = 0;
         for (FileSize file : files) {
@@ -76,10 +73,18 @@ record FileMinibatches(List<List<Piece>> minibatches, int agents, Reader reader)
                 from = to;
             }
         }
-        Collections.shuffle(minibatches.subList(0, Math.max(0, minibatches.size() - 1)), random);
+        shuffle(minibatches.subList(0, Math.max(0, minibatches.size() - 1)), seed + 1);
         int agents = Math.min(minibatches.size(), atMost);
         return new DealtMinibatches(
                 new FileMinibatches(List.copyOf(minibatches), agents, reader), minibatches.size(), agents);
+    }
+
+    private static <T> void shuffle(List<T> items, long seed) {
+        List<T> given = List.copyOf(items);
+        ShuffledOrder order = ShuffledOrder.of(seed, Math.max(1, given.size()));
+        for (int i = 0; i < given.size(); i++) {
+            items.set(Math.toIntExact(order.at(i)), given.get(i));
+        }
     }
 
     @Override

@@ -96,7 +96,7 @@ class Agent:
     def validate(self):
         """Returns the loss, its parts and the metrics on all rows."""
         self.service.inference.restore(POSITION, BUFFERS)
-        total, _, count, parts = self.service.inference.evaluate("training", self.batch_size, 0)
+        total, _, _, count, parts = self.service.inference.evaluate("training", self.batch_size, 0)
         means = {name: value / weight for name, (value, weight) in parts.items()}
         metrics = self.service.inference.metrics("training", self.batch_size, 0) if self.findings["hasMetrics"] else {}
         assert not means.keys() & metrics.keys()

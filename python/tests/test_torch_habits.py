@@ -236,7 +236,9 @@ def test_ignored_labels_count_neither_in_the_loss_nor_as_errors(ignored):
     labels = LABELS.masked_fill(torch.arange(len(X)) % 40 < 25, ignored)
     known, scores = labels != ignored, network.module(X)
 
-    total, errors, count = evaluation.sums(network, table(ALL.set_column(3, "label", pa.array(labels.tolist()))), 8, 0)
+    total, errors, _, count = evaluation.sums(
+        network, table(ALL.set_column(3, "label", pa.array(labels.tolist()))), 8, 0
+    )
 
     assert (errors, count) == ((scores.argmax(1) != labels)[known].sum(), known.sum())
     assert total / count == pytest.approx(loss(network.module, {"x": X, "label": labels}).item())
@@ -252,7 +254,7 @@ def test_a_head_without_labels_leaves_the_other_in_the_loss():
     position = Flat(trial.joined(network.module, findings["layout"]["parameters"]))
     expected = functional.cross_entropy(network.module(X), LABELS).item()
 
-    total, _, count = evaluation.sums(network, table(ALL), BATCH, 0)
+    total, _, _, count = evaluation.sums(network, table(ALL), BATCH, 0)
     trained = network.gradient(minibatch(range(len(X))), 0, position, Flat(torch.empty(0)), Flat(position.values + 0))
 
     assert (total / count, trained) == pytest.approx((expected, expected))

@@ -280,18 +280,21 @@ def test_with_an_sft_config_a_token_may_span_prompt_and_completion(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("keywords", "is_plain", "prompts"),
+    ("keywords", "stored", "prompts"),
     [
-        ({"max_length": 16, "max_new_tokens": 1}, False, [range(14)]),
-        ({"max_length": 16, "max_new_tokens": 1, "truncation_mode": "keep_end"}, False, [range(8, 22)]),
-        ({"max_length": 16}, False, [range(13), range(7)]),
-        ({}, False, [range(22), range(15)]),
-        ({}, True, [range(22)]),
+        ({"max_length": 16, "max_new_tokens": 1}, [], [range(8, 22)]),
+        ({"max_length": 16, "max_new_tokens": 1, "truncation_mode": "keep_start"}, [], [range(14)]),
+        ({"max_length": 16}, [], [range(9, 22), range(15, 22)]),
+        ({}, [], [range(22), range(7, 22)]),
+        ({"max_length": 16, "max_new_tokens": 1, "truncation_mode": "keep_end"}, ["cutsPromptEnd"], [range(8, 22)]),
+        ({"max_length": 16}, ["cutsPromptEnd"], [range(13), range(7)]),
+        ({}, ["cutsPromptEnd"], [range(22), range(15)]),
+        ({}, ["cutsPromptEnd", "plainTexts"], [range(22)]),
     ],
 )
-def test_a_prompt_gives_way_only_to_an_answer_that_needs_the_room(keywords, is_plain, prompts, tmp_path, monkeypatch):
+def test_a_prompt_gives_way_only_to_an_answer_that_needs_the_room(keywords, stored, prompts, tmp_path, monkeypatch):
     parts = from_transformers(llama(tmp_path), tokenizer(), **keywords)
-    agent, seen = Agent(parts, {"text": ASKED, "label": ANSWERS}, plainTexts=is_plain), []
+    agent, seen = Agent(parts, {"text": ASKED, "label": ANSWERS}, **dict.fromkeys(stored, True)), []
     generate = agent.network.module.generate
 
     def endless(input_ids, max_new_tokens, **options):
@@ -379,7 +382,8 @@ def test_the_rest_of_a_long_document_is_learnt(tmp_path):
     [
         (documents(), {"max_length": 32}, (97 / 129, 0)),
         (documents(), {"max_length": 16, "padding": "max_length"}, (113 / 129, 0)),
-        (documents() | {"label": ["w1"] * 32}, {}, (98 / 130, 1)),
+        (documents() | {"label": ["w1"] * 32}, {}, (98 / 130, 0)),
+        (documents() | {"label": ["w1"] * 32}, {"truncation_mode": "keep_start"}, (98 / 130, 1)),
         ({"text": ["w1 w2"] * 32, "label": documents()["text"]}, {}, (99 / 131, 0)),
         ({"messages": [turns(user=each, assistant="w1") for each in documents()["text"]]}, {}, (101 / 133, 0)),
     ],

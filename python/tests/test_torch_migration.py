@@ -46,7 +46,7 @@ OF_ADAPTERS = {"skipsRecognition", "zeroBatchIndex", *OF_SFT}
 def test_a_behaviour_becomes_named_fields_once(stored: dict[str, Any], fields: set[str]) -> None:
     migrated = migration.description({"version": 3, "layout": stored})
 
-    assert migrated["layout"].keys() == fields
+    assert migrated["layout"].keys() == {*fields, "cutsPromptEnd", "floatDecimals"}
     assert migration.description(migrated) == migrated
 
 

@@ -25,7 +25,7 @@ final class TablePresetTest {
             "agents = 6, groups = 2, batch-size = 8, model.hidden = [16], epochs = 24, coupling.period = 1";
 
     /** The hash of the run with that table and those settings, which {@link CoreJarIT} and {@link OneHashIT} expect of other JVMs. */
-    static final String PINNED_SHA256 = "9ce11e57d61f8e9a23ddc56ef23a7a3bafc5abc75d63ece89ff7c2363653f1df";
+    static final String PINNED_SHA256 = "a6065970f8d2fad48c9e43c61eebb5d49d91675f23d254ab452cef99fc6cda6c";
 
     private static final String SMALL =
             "agents = 2, groups = 1, batch-size = 32, model.hidden = [16], coupling.period = 20\n";

@@ -68,19 +68,20 @@ def test_the_chosen_threshold_is_saved_and_served(rows, tmp_path, monkeypatch):
     assert predicted.prediction.tolist() == [each[1] >= threshold for each in predicted.probability]
 
 
-def test_a_validation_loss_of_nan_is_named(rows):
+@pytest.mark.parametrize("keep", ["best", "last"])
+def test_a_validation_loss_of_nan_is_named(rows, keep):
     import torch
 
     estimator = QuorumTorch(
         model=lambda: torch.nn.Linear(1, 1),
-        loss=lambda model, batch: model(batch["x"].float()[:, None]).square().mean(),
+        loss=lambda model, batch: model(batch["x"].float().sqrt()[:, None]).square().mean(),
         validation_indicator_col="held",
         agents=1,
         epochs=1,
-        selection_keep="best",
+        selection_keep=keep,
     )
     with pytest.raises(TrainingError, match="validation loss is NaN"):
-        estimator.fit(rows.selectExpr("if(id = 3, double('nan'), x) x", "id < 50 held").limit(200))
+        estimator.fit(rows.selectExpr("if(id = 3, -1, abs(x)) x", "id < 50 held").limit(200))
 
 
 @pytest.mark.parametrize("loss", ["quantile", "absolute", "huber"])

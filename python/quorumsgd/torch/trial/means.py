@@ -55,12 +55,15 @@ def _passes(network: Network, sample: Table, size: int) -> list[_Pass]:
     return passes
 
 
-@torch.no_grad()
 def _pass(network: Network, batch: pa.RecordBatch) -> _Pass:
+    """A training loss may take gradients itself, so they are recorded and then dropped."""
     seed_all(0, network.device)
     try:
-        return _Pass(*network.counted_loss(network.rows(batch, training=True), watches=True), batch.num_rows)
+        loss, terms = network.counted_loss(network.rows(batch, training=True), watches=True)
+        values = [each._replace(value=each.value.detach(), node=None) for each in terms]
+        return _Pass(loss.detach(), values, batch.num_rows)
     finally:
+        network.module.zero_grad()
         network.reset_buffers()
 
 

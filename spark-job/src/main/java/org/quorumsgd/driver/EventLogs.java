@@ -11,6 +11,7 @@ import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +113,9 @@ public final class EventLogs implements Closeable {
     private void followUmask(Path ended) {
         try {
             Path open = files.exists(ended) ? ended : ended.suffix(".inprogress"); // a log in parts is a directory
-            files.setPermission(open, files.getFileStatus(open).getPermission().applyUMask(Umask.of(files.getConf())));
+            // Asking a local file for its permissions would start the program ls.
+            short sparks = (short) (files.getFileStatus(open).isDirectory() ? 0770 : 0660);
+            files.setPermission(open, new FsPermission(sparks).applyUMask(Umask.of(files.getConf())));
         } catch (IOException e) {
             LOG.debug("Could not change the permissions of {}", ended, e);
         }

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -53,7 +54,7 @@ public final class DriverHost {
         if (master.startsWith("local") && !conf.contains(AUTHENTICATE)) {
             conf.set(AUTHENTICATE, "true");
             if (master.startsWith("local-cluster")) {
-                conf.setIfMissing(AUTHENTICATE + ".secret", Utils.createSecret(conf));
+                conf.setIfMissing(AUTHENTICATE + ".secret", UUID.randomUUID().toString());
             }
         }
     }

@@ -44,7 +44,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- What reads conf/schedulers in SchedulerFilesTest; of each only what that takes. -->
@@ -116,7 +116,6 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
         <configuration>
           <mainClass>org.quorumsgd.run.ColumnsPrinter</mainClass>
           <arguments>

@@ -33,17 +33,6 @@
       <groupId>org.knowm.xchart</groupId>
       <artifactId>xchart</artifactId>
       <version>${xchart.version}</version>
-      <exclusions>
-        <!-- Writers of PDF and animated GIF, which we do not use; PDFBox alone is six times XChart's size. -->
-        <exclusion>
-          <groupId>de.rototor.pdfbox</groupId>
-          <artifactId>graphics2d</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.madgag</groupId>
-          <artifactId>animated-gif-lib</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <!-- XChart's own, used directly to put several panels on one page. -->
     <dependency>

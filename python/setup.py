@@ -34,7 +34,7 @@ def find(program: str, name: str, folder: str | None = None) -> str:
 def run_maven() -> None:
     java_home = os.environ.get("JAVA_HOME")
     find("javac", "JDK 17 or newer", os.path.join(java_home, "bin") if java_home else None)
-    maven = find("mvn", "Maven 3.8.7 or newer")
+    maven = find("mvn", "Maven 3.10 or newer")
     if subprocess.run([maven, *MAVEN_ARGUMENTS.split()], cwd=ROOT).returncode:
         raise SystemExit("Maven could not build Quorum's jars; its errors are above")
 

@@ -35,6 +35,9 @@ jobs:
         run: |
           apt-get update -qq
           apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git maven openjdk-17-jdk procps python3
+          # Debian's Maven is too old for the build, and only fetches its successor.
+          (cd /tmp && mvn -q -B dependency:unpack -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory=/opt)
+          echo /opt/apache-maven-3.10.3/bin >>"$GITHUB_PATH"
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0

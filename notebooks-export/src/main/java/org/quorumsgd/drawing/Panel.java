@@ -189,10 +189,11 @@ public final class Panel {
     public void paint(Graphics2D graphics, int x, int y, int width, int height) {
         graphics.translate(x, y);
         paintText(graphics, title, 15, width, TITLE_BASELINE);
-        if (chart.getSeriesMap().isEmpty()) {
+        if (chart.getSeriesCollection().isEmpty()) {
             paintText(graphics, "nothing measured", 13, width, height / 2);
         } else {
-            chart.getStyler().setLegendVisible(legend && chart.getSeriesMap().size() > 1);
+            chart.getStyler()
+                    .setLegendVisible(legend && chart.getSeriesCollection().size() > 1);
             if (logarithmic) {
                 scaleByDecades();
             }

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.spark.TaskContext;
@@ -252,9 +253,10 @@ final class BatchPageIT {
 
     private double meanLoss(String group) {
         return IntStream.rangeClosed(1, 3)
-                .mapToDouble(seed -> new RunFiles(directory.resolve("b/" + group + ",seed=" + seed))
-                        .summary()
-                        .validationLoss())
+                .mapToDouble(
+                        seed -> Objects.requireNonNull(new RunFiles(directory.resolve("b/" + group + ",seed=" + seed))
+                                .summary()
+                                .validationLoss()))
                 .average()
                 .orElseThrow();
     }

@@ -73,6 +73,15 @@ public final class JobProcess implements AutoCloseable {
         }
     }
 
+    /** Returns the home of the JDK 17 or 25, which is installed unless it is there. */
+    static String javaHome(Path directory, String version) {
+        try (JobProcess search =
+                start(directory, REPOSITORY.resolve("bin/java-home").toString(), version)) {
+            search.endsWith(ExitCode.DONE);
+            return search.out().get(0);
+        }
+    }
+
     /** What tells OpenBLAS and oneDNN in this process which kernels to take; others need it too for the same bits. */
     public static Map<String, String> choiceOfKernels() {
         Map<String, String> choice = new TreeMap<>(System.getenv());

@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -19,17 +17,12 @@ import org.quorumsgd.engine.SparkDefaults;
 
 /**
  * The pinned table run on other JVMs and processors. It runs in spark-job/spark-4, because Spark 3.5 does not start on Java 25.
- * {@code bin/install-tools jvms} installs the JVMs.
+ * {@code bin/install-tools arm} installs the JVM for ARM.
  */
 @Tag("long")
 final class OneHashIT {
     private static final String CACHE =
             System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache") + "/quorum";
-
-    private static final Map<String, String> JAVA = Map.of(
-            "17", System.getProperty("java.home") + "/bin/java",
-            "25", CACHE + "/java25/bin/java",
-            "arm", CACHE + "/arm/java");
 
     /** Vectors become the processor's instructions only in optimised code, so the run waits for the compiler to optimise the kernels. */
     private static final String OPTIMISED = SparkDefaults.OPTIMIZES_LATE
@@ -51,7 +44,8 @@ final class OneHashIT {
         "arm, --add-modules=jdk.incubator.vector"
     })
     void aTableRunHasOneHashOnEveryJvm(String jvm, String options, @TempDir Path directory) throws IOException {
-        List<String> java = new ArrayList<>(List.of(Objects.requireNonNull(JAVA.get(jvm))));
+        List<String> java = new ArrayList<>();
+        java.add(jvm.equals("arm") ? CACHE + "/arm/java" : JobProcess.javaHome(directory, jvm) + "/bin/java");
         java.addAll(List.of((OPTIMISED + " " + options).strip().split(" ", -1)));
         try (JobProcess job = PlainJava.start(directory, java, PlainJava.coreJar(), PlainJava.pinnedRun(directory))) {
             assertThat(job.exitCodeWithin(Duration.ofMinutes(EMULATION_MINUTES)))

@@ -61,6 +61,22 @@ final class OtherSparkIT {
     }
 
     @Test
+    void onJava25TheEmbeddedSparkIsSpark4AndHasTheBitsOfTheOracle() throws IOException {
+        Path configuration = Files.writeString(
+                directory.resolve("digits.conf"), Files.readString(DIGITS) + "theory.lanczos-steps = 2, rounds = 6\n");
+        String java25 = "JAVA_HOME=" + JobProcess.javaHome(directory, "25");
+        try (JobProcess job = train(List.of("SPARK_HOME=", java25))) {
+            job.endsWith(ExitCode.DONE);
+            assertThat(job.err()).noneMatch(line -> line.contains("sun.security.action"));
+        }
+
+        RunFiles run = new RunFiles(directory.resolve("digits"));
+        assertThat(run.manifest().versions().get("java")).startsWith("25");
+        assertThat(run.manifest().versions().get("spark")).startsWith("4.");
+        assertThat(run.summary().quorumSha256()).isEqualTo(Oracle.sha256(configuration));
+    }
+
+    @Test
     void aChoiceThatCannotBeHadIsOneLine() {
         try (JobProcess unknown = train("SPARK_HOME=", "--spark", "3.4");
                 JobProcess other = train(HOME_OF_4, "--spark", "3.5")) {
@@ -83,13 +99,13 @@ final class OtherSparkIT {
     }
 
     private JobProcess train(String home, String... options) {
-        List<String> command = new ArrayList<>(List.of(
-                "env",
-                "QUORUM_SPARK=",
-                home,
-                QUORUM,
-                "train",
-                directory.resolve("digits.conf").toString()));
+        return train(List.of(home), options);
+    }
+
+    private JobProcess train(List<String> environment, String... options) {
+        List<String> command = new ArrayList<>(List.of("env", "QUORUM_SPARK="));
+        command.addAll(environment);
+        command.addAll(List.of(QUORUM, "train", directory.resolve("digits.conf").toString()));
         command.addAll(List.of("--out", directory.toString(), "--run-id", "digits", "--resume"));
         command.addAll(List.of(options));
         return JobProcess.start(directory, command.toArray(String[]::new));

@@ -66,7 +66,8 @@
     <torch.version>2.10.0-1.5.13</torch.version>
     <native.platform>linux-x86_64</native.platform>
 
-    <commons-rng.version>1.7</commons-rng.version>
+    <!-- 1.7 shuffles differently, so a resumed run would get another split, and train on its test rows. -->
+    <commons-rng.version>1.6</commons-rng.version>
     <typesafe.config.version>1.4.10</typesafe.config.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>

@@ -68,6 +68,7 @@ _WITHOUT_EFFECT = re.compile(
     r"|data\.(detection|table)|(probe|theory|log|checkpoint|lineage|deadline|output)\..*"
 )
 _NOT_IN_A_NAME = re.compile(r"[^\w.\- /]")  # MLflow rejects the whole batch for one such character.
+_CREDENTIALS = re.compile(r"://[^/\s]+@")  # MLflow's errors quote the tracking URI.
 _LONGEST_VALUE = 500
 _MOST_ROUNDS = 1000
 _FINAL_METRICS = ("train_loss", "validation_loss", "validation_error", "test_loss", "test_error")
@@ -96,7 +97,8 @@ def log_fit(read: Callable[[str], bytes | None], *, is_repeated: bool = False) -
             if not (is_repeated and _is_logged(json.loads(files["manifest.json"]))):
                 _log(files, (*kind, *_MODEL))
     except Exception as error:
-        _LOG.warning("The fit is not logged to MLflow: %s", " ".join(str(error).split()))
+        cause = _CREDENTIALS.sub("://*********@", " ".join(str(error).split()))
+        _LOG.warning("The fit is not logged to MLflow: %s", cause)
 
 
 def _is_logged(manifest: Mapping[str, Any]) -> bool:

@@ -112,7 +112,9 @@ def test_importing_mlflow_alone_logs_nothing() -> None:
     assert not tracking.is_wanted()
 
 
-def test_a_failure_to_log_keeps_the_model(rows: DataFrame, caplog: pytest.LogCaptureFixture) -> None:
-    mlflow.set_tracking_uri("unknown://store")
+def test_a_failure_to_log_keeps_the_model_and_hides_the_password(rows, caplog):
+    mlflow.set_tracking_uri("unknown://user:password@store")
     assert _fit(rows).transform(rows).count() == 200
     assert "The fit is not logged to MLflow" in caplog.text
+    assert "unknown://*********@store" in caplog.text
+    assert "password@" not in caplog.text

@@ -24,7 +24,7 @@ TURNS = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quor
 
 # All times are seconds of a whole run on the machine of .ci/tests.
 BUILD_AND_CHECKS = 12 * 60
-BUDGET = 42 * 60
+BUDGET = 44 * 60
 BUDGET_WITH_CHANGES = 62 * 60
 # The rotation gets this even after a broad change.
 LEAST_ROTATION = 2 * 60

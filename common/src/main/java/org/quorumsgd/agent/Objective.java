@@ -2,6 +2,7 @@ package org.quorumsgd.agent;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
@@ -57,6 +58,9 @@ public interface Objective extends AutoCloseable {
     default <R> Optional<R> predicting(Split split, Model model, Function<Predictor, R> work) {
         return Optional.empty();
     }
+
+    /** Hands over a model's predictions for this agent's share of the training examples, if it has any to predict. */
+    default void predictTraining(Model model, Consumer<Predictor.Batch> consumer) {}
 
     /**
      * The statistics that the model's parameters have over one pass through this agent's training data, shape (m,): mean over

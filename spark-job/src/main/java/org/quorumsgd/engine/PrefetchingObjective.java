@@ -8,6 +8,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -167,6 +168,14 @@ final class PrefetchingObjective implements Objective {
     @Override
     public <R> Optional<R> predicting(Split split, Model model, Function<Predictor, R> work) {
         return compute(() -> objective.predicting(split, model, work));
+    }
+
+    @Override
+    public void predictTraining(Model model, Consumer<Predictor.Batch> consumer) {
+        compute(() -> {
+            objective.predictTraining(model, consumer);
+            return model;
+        });
     }
 
     @Override

@@ -48,9 +48,12 @@ record ExamplesPredictor(LearningProblem problem, NetworkComputation computation
         predictAll(examples.select(positions).with(column, cell), consumer);
     }
 
+    void predictAll(Consumer<Batch> consumer) {
+        predictAll(examples, consumer);
+    }
+
     /** Cuts the examples into the batches of an evaluation, so that the predictions are the evaluated ones. */
     private void predictAll(Examples chosen, Consumer<Batch> consumer) {
-
         problem.forEachEvaluationBatch(chosen, (batch, begin) -> {
             float[] outputs = computation.outputs(batch, begin);
             float[] values = new float[batch.size() * problem.loss().outputs()];

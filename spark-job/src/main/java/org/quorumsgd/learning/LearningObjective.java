@@ -2,6 +2,7 @@ package org.quorumsgd.learning;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,13 @@ final class LearningObjective implements Objective {
         R result = work.apply(new ExamplesPredictor(problem, computation, shard(split)));
         computation.unload();
         return Optional.of(result);
+    }
+
+    @Override
+    public void predictTraining(Model model, Consumer<Predictor.Batch> consumer) {
+        computation.load(model);
+        new ExamplesPredictor(problem, computation, examples.trainingShare()).predictAll(consumer);
+        computation.unload();
     }
 
     private Examples shard(Split split) {

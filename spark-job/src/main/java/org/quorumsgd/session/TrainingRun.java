@@ -21,6 +21,7 @@ import org.quorumsgd.ensemble.GradientMeasures;
 import org.quorumsgd.ensemble.ModelEvaluation;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
+import org.quorumsgd.evaluation.Levelling;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.RunStatus;
@@ -374,8 +375,12 @@ final class TrainingRun {
         int count = configuration.value(Keys.GROUPS);
         GroupChoice choice = new GroupChoice(count > 1 ? all.members(dimension) : List.of(all), count);
         List<Integer> groups = status == RunStatus.DONE && count > 1 ? keptGroups(choice) : null;
-        Model model = groups == null ? all : choice.of(groups);
-        if (rules.keepsBest() || groups != null) {
+        Model chosen = groups == null ? all : choice.of(groups);
+        Optional<Model> levelled = task.filter(Levelling::suits)
+                .filter(own -> status == RunStatus.DONE && configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE)
+                .map(own -> asEvaluation(() -> Levelling.of(chosen, own, blocks, exchange.agents())));
+        Model model = levelled.orElse(chosen);
+        if (rules.keepsBest() || groups != null || levelled.isPresent()) {
             evaluateSelected(model, status);
         }
         Delivery trained = new Delivery(task, validation, test);

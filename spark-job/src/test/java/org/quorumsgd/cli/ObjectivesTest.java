@@ -199,7 +199,7 @@ final class ObjectivesTest {
         }
     }
 
-    private static SparkSession session() {
+    static SparkSession session() {
         return SparkSession.builder()
                 .master("local[1]")
                 .config("spark.ui.enabled", false)

@@ -1,6 +1,7 @@
 package org.quorumsgd.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +27,7 @@ final class TablePresetTest {
             "agents = 6, groups = 2, batch-size = 8, model.hidden = [16], epochs = 24, coupling.period = 1";
 
     /** The hash of the run with that table and those settings, which {@link CoreJarIT} and {@link OneHashIT} expect of other JVMs. */
-    static final String PINNED_SHA256 = "a6065970f8d2fad48c9e43c61eebb5d49d91675f23d254ab452cef99fc6cda6c";
+    static final String PINNED_SHA256 = "10dc1033fc540c9cd67598b149517c99594110cfbcdd25011055cdc17c04f3b7";
 
     private static final String SMALL =
             "agents = 2, groups = 1, batch-size = 32, model.hidden = [16], coupling.period = 20\n";
@@ -64,6 +66,44 @@ final class TablePresetTest {
         assertThat(InProcess.run("score", directory.resolve(id).toString()).out())
                 .anyMatch(line -> line.matches(
                         String.format(Locale.ROOT, " +loss +%.4f", summary(id).testLoss())));
+    }
+
+    /** So few steps leave the network far from the rate. Events are rarer among the heavy rows. */
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "cross-entropy | 1 | probability[1]",
+                "cross-entropy | 2 | probability[1]",
+                "logistic | 1 | prediction",
+                "poisson | 2 | prediction"
+            })
+    void aRareEventHasItsWeightedRateOnTheTrainingRows(String loss, int groups, String prediction) throws IOException {
+        String id = loss + groups;
+        String query =
+                "SELECT sin(id) x, if(id < 10000, 1, 9) w, int(pmod(hash(id), if(id < 10000, 50, 400)) = 0) y, if(id < 20000, 'train', 'validation') part FROM range(24000)";
+        InProcess train = train(
+                id,
+                query,
+                "agents = 2, groups = %d, epochs = 2, batch-size = 256, model.loss = %s, data { split-column = part, weight-column = w }"
+                        .formatted(groups, loss));
+        assertThat(train.exitCode()).as("%s", train).isZero();
+        Path rows = directory.resolve(id + "-rows");
+        Path scores = directory.resolve(id + "-scores");
+        try (SparkSession spark = ObjectivesTest.session()) {
+            spark.sql(query).where("part = 'train'").write().parquet(rows.toString());
+        }
+        InProcess score = InProcess.run("score", directory.resolve(id).toString(), "--data=" + rows, "--to=" + scores);
+        assertThat(score.exitCode()).as("%s", score).isZero();
+        try (SparkSession spark = ObjectivesTest.session()) {
+            assertThat(spark.read()
+                            .parquet(scores.toString())
+                            .selectExpr("sum(w * " + prediction + ") / sum(w * y)")
+                            .first()
+                            .getDouble(0))
+                    .isCloseTo(1, within(0.02));
+        }
     }
 
     /** Every operation of this run is exactly rounded in a fixed order, so its hash is the same on all processors and JVMs. */

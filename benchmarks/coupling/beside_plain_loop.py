@@ -1,7 +1,7 @@
 """Divides the test loss of QuorumTorch with the coupling that it chooses by that of a plain loop, for unlike models.
 
 The plain loop has the batch of all agents and the same steps, as DistributedDataParallel with SyncBatchNorm has. Like
-Quorum it delivers a moving average with the weight 0.5, taken every coupling.period steps, unless it has batch norm.
+Quorum it delivers the average `recent` of its parameters, taken every coupling.period steps, unless it has batch norm.
 Both start from the same parameters.
 At the tuned rates, both have the plain loop's best rate on a grid of factors of two, chosen without the test rows.
 Results are added to a file, and what it already holds is not measured again.
@@ -54,7 +54,8 @@ def plain_loop(family: Family, rows: Rows, seed: int, averaged_every: int | None
         if scheduler and step < family.steps:
             scheduler.step()
         if averaged_every and (family.steps - step) % averaged_every == 0:
-            average.lerp_(parameters_to_vector(model.parameters()).detach(), 0.5)
+            share = min(0.5, 10 / (10 + math.ceil(step / averaged_every)))
+            average.lerp_(parameters_to_vector(model.parameters()).detach(), share)
     if averaged_every:
         vector_to_parameters(average, model.parameters())
     return model
@@ -108,7 +109,7 @@ def compare(spark: SparkSession, family: Family, seed: int, settings: dict[str, 
     test, rest = split(family)
     training, trained = rest[VALIDATION_ROWS:], fit(spark, family, rest, seed, settings)
     chosen = trained.configuration
-    averaged_every = chosen["coupling"]["period"] if chosen["quorum"]["average"] == "exponential" else None
+    averaged_every = chosen["coupling"]["period"] if chosen["quorum"]["average"] == "recent" else None
     plain = plain_loop(family, take(family.rows, training), seed, averaged_every)
     with torch.no_grad():
         ours, theirs = (

@@ -4,5 +4,6 @@ package org.quorumsgd.config;
 public enum AverageName implements Choice {
     NONE,
     EXPONENTIAL,
-    POLYAK
+    POLYAK,
+    RECENT
 }

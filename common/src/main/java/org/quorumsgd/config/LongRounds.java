@@ -249,7 +249,9 @@ public record LongRounds(
         if (!hasBatchNorm
                 && agents > 1
                 && (!hasPeriod || value(given, Keys.COUPLING_PERIOD) * FEWEST_AVERAGED_ROUNDS <= steps)) {
-            given.putIfAbsent(Keys.QUORUM_AVERAGE, AverageName.EXPONENTIAL);
+            given.putIfAbsent(
+                    Keys.QUORUM_AVERAGE,
+                    stated.containsKey(Keys.QUORUM_AVERAGE_WEIGHT) ? AverageName.EXPONENTIAL : AverageName.RECENT);
         }
         if (value(given, Keys.QUORUM_AVERAGE) == AverageName.EXPONENTIAL) {
             given.putIfAbsent(Keys.QUORUM_AVERAGE_WEIGHT, 0.5);

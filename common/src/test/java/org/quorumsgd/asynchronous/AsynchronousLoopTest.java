@@ -20,7 +20,7 @@ import org.quorumsgd.optimise.Nesterov;
 import org.quorumsgd.optimise.Sgd;
 import org.quorumsgd.problem.FunctionProblem;
 import org.quorumsgd.problem.NoisyQuadratic;
-import org.quorumsgd.quorum.PolyakAveraging;
+import org.quorumsgd.quorum.PolynomialAveraging;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.schedule.InverseTimeSchedule;
@@ -93,8 +93,8 @@ final class AsynchronousLoopTest {
             gradient[0] = -1;
             return -x[0];
         });
-        Reporting mean =
-                new Reporting(Reporting.Source.QUORUM, new PolyakAveraging(), 0, Reporting.Statistics.MEAN_OF_AGENTS);
+        Reporting mean = new Reporting(
+                Reporting.Source.QUORUM, PolynomialAveraging.POLYAK, 0, Reporting.Statistics.MEAN_OF_AGENTS);
         AsynchronousLoop loop = new AsynchronousLoop(
                 new LocalAsynchronousEnsemble(slope, 2, rules),
                 rules,

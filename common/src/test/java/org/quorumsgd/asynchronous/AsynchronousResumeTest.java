@@ -18,7 +18,7 @@ import org.quorumsgd.optimise.Nesterov;
 import org.quorumsgd.optimise.Sgd;
 import org.quorumsgd.problem.NoisyQuadratic;
 import org.quorumsgd.problem.RunningStatistics;
-import org.quorumsgd.quorum.PolyakAveraging;
+import org.quorumsgd.quorum.PolynomialAveraging;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.schedule.InverseTimeSchedule;
@@ -32,7 +32,7 @@ final class AsynchronousResumeTest {
     private static final ServiceTimes TIMES =
             new ScaledServiceTimes(new ExponentialServiceTimes(new RandomStreams(8)), List.of(1.0, 5.0, 0.5, 1.0));
     private static final Reporting MEAN =
-            new Reporting(Reporting.Source.QUORUM, new PolyakAveraging(), 3, Reporting.Statistics.MEAN_OF_AGENTS);
+            new Reporting(Reporting.Source.QUORUM, PolynomialAveraging.POLYAK, 3, Reporting.Statistics.MEAN_OF_AGENTS);
 
     static Stream<CommitRule> algorithms() {
         return Stream.of(

@@ -128,9 +128,14 @@ final class LongRoundsTest {
     }
 
     @Test
-    void runningStatisticsRuleOutAMovingAverage() {
+    void aStatedWeightSelectsTheAverageThatHasOne() {
+        assertThat(chosen(PYTHON + "\nquorum.average-weight = 0.2", 50_000).value(Keys.QUORUM_AVERAGE))
+                .isEqualTo(AverageName.EXPONENTIAL);
+    }
 
-        assertThat(chosen(PYTHON, 50_000).value(Keys.QUORUM_AVERAGE)).isEqualTo(AverageName.EXPONENTIAL);
+    @Test
+    void runningStatisticsRuleOutAMovingAverage() {
+        assertThat(chosen(PYTHON, 50_000).value(Keys.QUORUM_AVERAGE)).isEqualTo(AverageName.RECENT);
         assertThat(load(PYTHON)
                         .with(new LongRounds(50_000, true), OptionalDouble.empty())
                         .value(Keys.QUORUM_AVERAGE))

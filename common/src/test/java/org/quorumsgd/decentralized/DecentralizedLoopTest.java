@@ -45,7 +45,7 @@ import org.quorumsgd.problem.FunctionProblem;
 import org.quorumsgd.problem.NoisyQuadratic;
 import org.quorumsgd.problem.RunningStatistics;
 import org.quorumsgd.quorum.InstantMean;
-import org.quorumsgd.quorum.PolyakAveraging;
+import org.quorumsgd.quorum.PolynomialAveraging;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
@@ -260,8 +260,8 @@ final class DecentralizedLoopTest {
             gradient[0] = -1;
             return -x[0];
         });
-        Reporting mean =
-                new Reporting(Reporting.Source.QUORUM, new PolyakAveraging(), 0, Reporting.Statistics.MEAN_OF_AGENTS);
+        Reporting mean = new Reporting(
+                Reporting.Source.QUORUM, PolynomialAveraging.POLYAK, 0, Reporting.Statistics.MEAN_OF_AGENTS);
         DecentralizedLoop loop = new DecentralizedLoop(
                 new LocalAsynchronousEnsemble(slope, 2, DecentralizedLoop.works(SGD)),
                 SGD,

@@ -27,7 +27,7 @@ import org.quorumsgd.optimise.Optimiser;
 import org.quorumsgd.optimise.Sgd;
 import org.quorumsgd.problem.NoisyQuadratic;
 import org.quorumsgd.problem.RunningStatistics;
-import org.quorumsgd.quorum.PolyakAveraging;
+import org.quorumsgd.quorum.PolynomialAveraging;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
@@ -42,7 +42,7 @@ final class DecentralizedResumeTest {
             new RunningStatistics(new NoisyQuadratic(new RandomStreams(3), 7, 1, 2, 8, 1, 0));
     private static final List<Double> FACTORS = List.of(1.0, 1.0, 0.5, 1.0, 2.0, 1.0);
     private static final Reporting MEAN =
-            new Reporting(Reporting.Source.CENTRE, new PolyakAveraging(), 3, Reporting.Statistics.MEAN_OF_AGENTS);
+            new Reporting(Reporting.Source.CENTRE, PolynomialAveraging.POLYAK, 3, Reporting.Statistics.MEAN_OF_AGENTS);
 
     private static final ServiceTimes LOCK_STEP = new ConstantServiceTimes();
     private static final ServiceTimes STRAGGLERS =

@@ -25,7 +25,7 @@ import org.quorumsgd.problem.NoisyQuadratic;
 import org.quorumsgd.quorum.ExponentialAveraging;
 import org.quorumsgd.quorum.InstantMean;
 import org.quorumsgd.quorum.LowPassFilter;
-import org.quorumsgd.quorum.PolyakAveraging;
+import org.quorumsgd.quorum.PolynomialAveraging;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.SaturatingFilter;
 import org.quorumsgd.quorum.SecondOrderFilter;
@@ -300,7 +300,7 @@ class AlgorithmsTest {
                 3,
                 agents,
                 reporting(new Reporting(
-                        Reporting.Source.CENTRE, new PolyakAveraging(), 10, Reporting.Statistics.MEAN_OF_AGENTS)),
+                        Reporting.Source.CENTRE, PolynomialAveraging.POLYAK, 10, Reporting.Statistics.MEAN_OF_AGENTS)),
                 1);
         double average = 0;
         double sum = 0;

@@ -34,7 +34,7 @@ import org.quorumsgd.quorum.LowPassFilter;
 import org.quorumsgd.quorum.NoAveraging;
 import org.quorumsgd.quorum.OuterAdam;
 import org.quorumsgd.quorum.OuterMomentum;
-import org.quorumsgd.quorum.PolyakAveraging;
+import org.quorumsgd.quorum.PolynomialAveraging;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.SaturatingFilter;
 import org.quorumsgd.quorum.SecondOrderFilter;
@@ -106,7 +106,8 @@ class LoopResumeTest {
                 judged(new SpikingGains(K, 2, 4, 3, SpikingGains.Others.RELAXING), BY_TRAIN_LOSS));
         runs.put("success", judged(new SuccessGains(K, 1), BY_LOSS));
         runs.put("exponential average", reporting(Reporting.Source.QUORUM, new ExponentialAveraging(0.8), 0));
-        runs.put("polyak from the middle of a round", reporting(Reporting.Source.CENTRE, new PolyakAveraging(), 5));
+        runs.put(
+                "polyak from the middle of a round", reporting(Reporting.Source.CENTRE, PolynomialAveraging.POLYAK, 5));
         runs.put("centre", reporting(Reporting.Source.CENTRE, new NoAveraging(), 0));
         runs.put(
                 "velocities and a limit",

@@ -32,7 +32,7 @@ import org.quorumsgd.quorum.Averaging;
 import org.quorumsgd.quorum.ExponentialAveraging;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.NoAveraging;
-import org.quorumsgd.quorum.PolyakAveraging;
+import org.quorumsgd.quorum.PolynomialAveraging;
 import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.schedule.Pacing;
@@ -146,7 +146,8 @@ final class Rules {
         Averaging averaging = switch (configuration.value(Keys.QUORUM_AVERAGE)) {
             case NONE -> new NoAveraging();
             case EXPONENTIAL -> new ExponentialAveraging(configuration.value(Keys.QUORUM_AVERAGE_WEIGHT));
-            case POLYAK -> new PolyakAveraging();
+            case POLYAK -> PolynomialAveraging.POLYAK;
+            case RECENT -> PolynomialAveraging.RECENT;
         };
         double fromEpoch = configuration.value(Keys.QUORUM_AVERAGE_FROM_EPOCH);
         return new Reporting(

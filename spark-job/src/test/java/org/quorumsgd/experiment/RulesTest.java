@@ -25,7 +25,7 @@ import org.quorumsgd.quorum.LowPassFilter;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.OuterAdam;
 import org.quorumsgd.quorum.OuterMomentum;
-import org.quorumsgd.quorum.PolyakAveraging;
+import org.quorumsgd.quorum.PolynomialAveraging;
 import org.quorumsgd.quorum.SaturatingFilter;
 import org.quorumsgd.quorum.SecondOrderFilter;
 import org.quorumsgd.schedule.ConstantSchedule;
@@ -102,7 +102,7 @@ final class RulesTest {
                                 "quorum { average = polyak, reported = centre }, model.batch-norm-evaluation = recalibrated")
                         .reporting())
                 .isEqualTo(new Reporting(
-                        Reporting.Source.CENTRE, new PolyakAveraging(), 0, Reporting.Statistics.RECALIBRATED));
+                        Reporting.Source.CENTRE, PolynomialAveraging.POLYAK, 0, Reporting.Statistics.RECALIBRATED));
         assertThat(quorumRules("coupling { velocity-gain = 0.5, beta-limit = 1.5 }"))
                 .satisfies(rules -> assertThat(rules.velocityGain()).isEqualTo(0.5))
                 .satisfies(rules -> assertThat(rules.betaLimit()).isEqualTo(1.5));

@@ -43,6 +43,11 @@ final class ScriptFamily implements ModelFamily {
         int smallestBatch = Collections.min(AgentImages.batchSizes(configuration));
         ScriptNetwork network = ScriptFile.read(
                 path, hadoop, Input.dense(inputs), loss.outputs(), smallestBatch, configuration.value(Keys.MODEL_L2));
+        if (network.countsBatches()) {
+            throw InvalidInputException.of(
+                    "Invalid network " + path
+                            + ": batch norm with momentum=None (expected a momentum such as 0.1, because integer buffers are not kept from step to step)");
+        }
         boolean standardized =
                 configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE && configuration.value(Keys.DATA_STANDARDIZE);
         if (standardized && network.takesIntegers()) {

@@ -130,6 +130,7 @@ public final class ScriptFile {
                         .toList(),
                 draws.found,
                 draws.embeds,
+                draws.countsBatches,
                 l2);
     }
 
@@ -171,6 +172,7 @@ public final class ScriptFile {
         private boolean found;
         private boolean forks;
         private boolean embeds;
+        private boolean countsBatches;
 
         void in(Function function) {
             if (!function.isGraphFunction()) {
@@ -185,6 +187,8 @@ public final class ScriptFile {
             for (JitNode node = first; !node.equals(end); node = node.next()) {
                 String kind = node.kind().toQualString().getString();
                 embeds |= kind.startsWith("aten::embedding");
+                countsBatches |= kind.equals("aten::Float")
+                        && node.input(0).debugName().getString().startsWith("num_batches_tracked");
                 forks |= kind.equals("prim::fork") || kind.equals("prim::awaitable");
                 // a call that is not inlined is one through an interface
                 found |= node.isNondeterministic()

@@ -28,6 +28,7 @@ public final class ScriptNetwork implements Network {
     private final List<BlockShape> statisticBlocks;
     private final boolean draws;
     private final boolean embeds;
+    private final boolean countsBatches;
     private final double l2;
 
     private boolean usesGpu;
@@ -52,6 +53,7 @@ public final class ScriptNetwork implements Network {
             List<BlockShape> statisticBlocks,
             boolean draws,
             boolean embeds,
+            boolean countsBatches,
             double l2) {
         this.bytes = bytes;
         this.input = input;
@@ -61,6 +63,7 @@ public final class ScriptNetwork implements Network {
         this.draws = draws;
         this.form = form;
         this.embeds = embeds;
+        this.countsBatches = countsBatches;
         this.l2 = l2;
     }
 
@@ -79,7 +82,8 @@ public final class ScriptNetwork implements Network {
 
     /** Returns the same module, called with another form of its input. */
     ScriptNetwork taking(ScriptInput other) {
-        return new ScriptNetwork(bytes, input, other, classes, parameterBlocks, statisticBlocks, draws, embeds, l2);
+        return new ScriptNetwork(
+                bytes, input, other, classes, parameterBlocks, statisticBlocks, draws, embeds, countsBatches, l2);
     }
 
     /** Returns the same module, computed on a GPU where there is one. */
@@ -97,6 +101,11 @@ public final class ScriptNetwork implements Network {
     /** Returns whether the module looks up embeddings, which suggests that its input holds ids. */
     public boolean embeds() {
         return embeds;
+    }
+
+    /** Returns whether it computes with the number of its minibatches, as batch norm with {@code momentum=None} does. */
+    public boolean countsBatches() {
+        return countsBatches;
     }
 
     int classes() {

@@ -76,17 +76,21 @@ final class TableWarmStartTest {
     }
 
     @Test
-    void aNetworkFromAFileIsToldThatItsInputsHaveMoved() throws IOException {
+    void aNetworkFromAFileIsRefusedIfItsInputsHaveMoved() throws IOException {
         Dl4jAcceleration.enable();
         Path network = Files.writeString(
                 directory.resolve("network.json"),
                 Networks.mlp(new NetworkSettings(new ImageShape(4, 1, 1), new Squared(), 0, 0), List.of(4))
                         .toJson());
 
-        InProcess command = train("--set", "model.preset=file", "--set", "model.file=\"" + network + "\"");
+        InProcess command = attempt("--set", "model.preset=file", "--set", "model.file=\"" + network + "\"");
 
-        assertThat(String.join("\n", command.out()))
-                .contains("1 of the categories of city, which the table no longer has", "cannot follow them");
+        assertThat(command.exitCode()).isEqualTo(2);
+        assertThat(command.err())
+                .singleElement()
+                .asString()
+                .startsWith("Invalid start.from")
+                .contains("had other places");
     }
 
     @Test
@@ -102,6 +106,12 @@ final class TableWarmStartTest {
     }
 
     private InProcess train(String... options) {
+        InProcess command = attempt(options);
+        assertThat(command.exitCode()).as("%s", command).isZero();
+        return command;
+    }
+
+    private InProcess attempt(String... options) {
         Stream<String> arguments = Stream.of(
                 "train",
                 RELEASED.resolve("second.conf").toString(),
@@ -109,10 +119,7 @@ final class TableWarmStartTest {
                 directory.toString(),
                 "--run-id",
                 "second");
-        InProcess command =
-                InProcess.run(Stream.concat(arguments, Stream.of(options)).toArray(String[]::new));
-        assertThat(command.exitCode()).as("%s", command).isZero();
-        return command;
+        return InProcess.run(Stream.concat(arguments, Stream.of(options)).toArray(String[]::new));
     }
 
     private static SavedRun open(Path run) throws IOException {

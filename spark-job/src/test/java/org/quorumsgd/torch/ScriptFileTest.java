@@ -65,6 +65,17 @@ final class ScriptFileTest {
     }
 
     @Test
+    void aBatchNormWithoutMomentumIsToldFromOneThatHasIt() throws IOException {
+        assertThat(read(Scripts.cnn()).countsBatches()).isFalse();
+        try (Scripts script = Scripts.odd()) {
+            Path file = script.parameter("weight", ScalarType.Float, 0, 64, 10)
+                    .buffer("num_batches_tracked", ScalarType.Long)
+                    .forward(directory, "return x.flatten(1) @ self.weight / (1.0 + float(self.num_batches_tracked))");
+            assertThat(read(file).countsBatches()).isTrue();
+        }
+    }
+
+    @Test
     void filesThatAreNoTorchScript() throws IOException {
         Path json = Files.writeString(directory.resolve("net.json"), "{\"confs\": []}");
         refuses(json, sentence("no zip archive", SCRIPT + "; JSON is Deeplearning4j's"));

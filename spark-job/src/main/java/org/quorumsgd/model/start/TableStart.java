@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.LabelMatch;
@@ -51,8 +52,10 @@ public final class TableStart {
         }
         if (from == null || to == null) {
             if (!FeatureWeights.keepsPlaces(earlier, later)) {
-                notes.add(
-                        "the meaning of the inputs: columns or categories have changed their places, and the weights of a network from model.file cannot follow them");
+                throw InvalidInputException.of(
+                        "Invalid " + Keys.START_FROM.name() + ": "
+                                + configuration.value(Keys.START_FROM).orElse("")
+                                + ", whose columns or categories had other places (expected the same inputs, because the weights of a network from model.file cannot follow them; train without a warm start)");
             }
             return WarmStart.of(
                             model,

@@ -109,7 +109,7 @@ def compare(spark: SparkSession, family: Family, seed: int, settings: dict[str, 
     test, rest = split(family)
     training, trained = rest[VALIDATION_ROWS:], fit(spark, family, rest, seed, settings)
     chosen = trained.configuration
-    averaged_every = chosen["coupling"]["period"] if chosen["quorum"]["average"] == "recent" else None
+    averaged_every = chosen["coupling"]["period"] if chosen["quorum"]["average"] != "none" else None
     plain = plain_loop(family, take(family.rows, training), seed, averaged_every)
     with torch.no_grad():
         ours, theirs = (

@@ -1,32 +1,54 @@
 package org.quorumsgd.evaluation;
 
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ModelQuestion;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Predictor;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.SelectionMetric;
 import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.task.Link;
 import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.task.Squared;
 import org.quorumsgd.task.Targets;
 import org.quorumsgd.task.Task;
-import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.ShiftedVector;
 
 /**
  * Fits the biases of a table network's outputs to all training rows. The rate of a rare event hardly shows in the loss, so a model that was
  * selected early keeps the noise of its last minibatches there, and dropout lowers it.
  *
- * <p>Where an output is a logarithm or a logit, its gradient is a predicted part less an observed one. The bias moves by the logarithm of their
- * sums' ratio, which is one step of iterative scaling (Darroch &amp; Ratcliff 1972). That is exact for a logarithm, nearly so for a rare class,
- * and otherwise too short, so it does not raise a network's training loss.
+ * <p>An output's gradient is a predicted part less an observed one. Its bias moves by the difference of their means after the link, which is one
+ * step of iterative scaling (Darroch &amp; Ratcliff 1972). That is exact for a number or a logarithm, nearly so for a rare class, and otherwise too
+ * short, so it does not raise a network's training loss.
  */
 public final class Levelling {
+    private static final int PREDICTED = 0;
+    private static final int OBSERVED = 1;
+    private static final int WEIGHT = 2;
+
+    /** A level is the best one for the loss, and could undo a selection by these. */
+    private static final Set<SelectionMetric> OTHER_AIMS = EnumSet.of(
+            SelectionMetric.ACCURACY, SelectionMetric.BALANCED_ACCURACY, SelectionMetric.MACRO_F1, SelectionMetric.MAE);
+
     private Levelling() {}
 
-    /** Returns whether the outputs stand for rates. Other numbers have a level that their loss shows well. */
-    public static boolean suits(Task task) {
-        return task.loss().link() != Link.IDENTITY;
+    /**
+     * Returns whether a run is to be levelled: one of the table preset that predicts means, and beside whose training another pass is short.
+     *
+     * @param epochs those that it has trained, over all groups
+     */
+    public static boolean suits(Configuration configuration, Task task, double epochs) {
+        return configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
+                && (task.loss().link() != Link.IDENTITY || task.loss().ofLabel() instanceof Squared)
+                && !OTHER_AIMS.contains(configuration.value(Keys.SELECTION_METRIC))
+                && 2 * epochs >= configuration.value(Keys.GROUPS);
     }
 
     /**
@@ -48,34 +70,36 @@ public final class Levelling {
         List<double[][]> answers = agents.ask("level of the predictions", new Parts(model, task));
         float[] shifts = new float[outputs];
         for (int output = 0; output < outputs; output++) {
-            double predicted = 0;
-            double observed = 0;
+            double[] sums = new double[WEIGHT + 1];
             for (double[][] answer : answers) {
-                predicted += answer[output][0];
-                observed += answer[output][1];
+                for (int part = 0; part < sums.length; part++) {
+                    sums[part] += answer[output][part];
+                }
             }
-            float shift = (float) StrictMath.log(observed / predicted);
+            Link link = task.loss().link();
+            float shift = (float)
+                    (linked(link, sums[OBSERVED] / sums[WEIGHT]) - linked(link, sums[PREDICTED] / sums[WEIGHT]));
             shifts[output] = Float.isFinite(shift) ? shift : 0; // a class may have no training row
         }
         int begin = bias;
         return Model.ensembleOf(model.members(dimension).stream()
-                .map(member -> shifted(member, begin, shifts))
+                .map(member -> new Model(ShiftedVector.of(member.parameters(), begin, shifts), member.statistics()))
                 .toList());
     }
 
-    private static Model shifted(Model member, int begin, float[] shifts) {
-        float[] parameters = member.parameters().hostValues().clone();
-        for (int output = 0; output < shifts.length; output++) {
-            parameters[begin + output] += shifts[output];
-        }
-        return new Model(HeapVector.owning(parameters), member.statistics());
+    private static double linked(Link link, double mean) {
+        return switch (link) {
+            case IDENTITY -> mean;
+            case LOG, SOFTMAX -> StrictMath.log(mean);
+            case LOGIT -> StrictMath.log(mean / (1 - mean));
+        };
     }
 
-    /** Asks for the weighted sums of the predicted and the observed part of each output's gradient. */
+    /** Asks for the weighted sums of the predicted and the observed part of each output's gradient, and for the weights' own. */
     private record Parts(Model model, Task task) implements ModelQuestion<double[][]> {
         @Override
         public double[][] answer(Objective objective) {
-            double[][] sums = new double[task.loss().outputs()][2];
+            double[][] sums = new double[task.loss().outputs()][WEIGHT + 1];
             objective.predictTraining(model, batch -> add(batch, sums));
             return sums;
         }
@@ -97,8 +121,9 @@ public final class Levelling {
                     loss.of(outputs, at, batch.targets()[at], gradient);
                     observed = predicted - gradient[at];
                 }
-                sums[output][0] += targets.weight(example) * predicted;
-                sums[output][1] += targets.weight(example) * observed;
+                sums[output][PREDICTED] += targets.weight(example) * predicted;
+                sums[output][OBSERVED] += targets.weight(example) * observed;
+                sums[output][WEIGHT] += targets.weight(example);
             }
         }
     }

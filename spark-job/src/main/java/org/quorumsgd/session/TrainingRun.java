@@ -376,8 +376,8 @@ final class TrainingRun {
         GroupChoice choice = new GroupChoice(count > 1 ? all.members(dimension) : List.of(all), count);
         List<Integer> groups = status == RunStatus.DONE && count > 1 ? keptGroups(choice) : null;
         Model chosen = groups == null ? all : choice.of(groups);
-        Optional<Model> levelled = task.filter(Levelling::suits)
-                .filter(own -> status == RunStatus.DONE && configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE)
+        Optional<Model> levelled = task.filter(own ->
+                        status == RunStatus.DONE && Levelling.suits(configuration, own, length.epochs(loop.step())))
                 .map(own -> asEvaluation(() -> Levelling.of(chosen, own, blocks, exchange.agents())));
         Model model = levelled.orElse(chosen);
         if (rules.keepsBest() || groups != null || levelled.isPresent()) {

@@ -74,15 +74,17 @@ final class TablePresetTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "cross-entropy | 1 | probability[1]",
-                "cross-entropy | 2 | probability[1]",
-                "logistic | 1 | prediction",
-                "poisson | 2 | prediction"
+                "cross-entropy | 1 | = | probability[1]",
+                "cross-entropy | 2 | > | probability[1]",
+                "logistic | 1 | > | prediction",
+                "poisson | 2 | = | prediction",
+                "squared | 1 | = | prediction"
             })
-    void aRareEventHasItsWeightedRateOnTheTrainingRows(String loss, int groups, String prediction) throws IOException {
+    void aRareEventHasItsWeightedRateOnTheTrainingRows(String loss, int groups, String test, String prediction)
+            throws IOException {
         String id = loss + groups;
-        String query =
-                "SELECT sin(id) x, if(id < 10000, 1, 9) w, int(pmod(hash(id), if(id < 10000, 50, 400)) = 0) y, if(id < 20000, 'train', 'validation') part FROM range(24000)";
+        String query = "SELECT sin(id) x, if(id < 10000, 1, 9) w, int(pmod(hash(id), if(id < 10000, 50, 400)) " + test
+                + " 0) y, if(id < 20000, 'train', 'validation') part FROM range(24000)";
         InProcess train = train(
                 id,
                 query,
@@ -99,10 +101,10 @@ final class TablePresetTest {
         try (SparkSession spark = ObjectivesTest.session()) {
             assertThat(spark.read()
                             .parquet(scores.toString())
-                            .selectExpr("sum(w * " + prediction + ") / sum(w * y)")
+                            .selectExpr("sum(w * (" + prediction + " - y)) / least(sum(w * y), sum(w * (1 - y)))")
                             .first()
                             .getDouble(0))
-                    .isCloseTo(1, within(0.02));
+                    .isCloseTo(0, within(0.02));
         }
     }
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Summary;
 
 /**
@@ -190,8 +191,22 @@ final class ReleasedRunsTest {
                 .containsExactly(newest.get("rounds").asLong());
         assertThat(run.summary().rounds()).isGreaterThan(newest.get("rounds").asInt());
         Percentage near = name.equals("forecast") ? NEAR_A_FORECAST : NEAR;
-        assertThat(run.summary().validationLoss()).isCloseTo(whole(home, name).validationLoss(), near);
-        assertThat(run.summary().testLoss()).isCloseTo(whole(home, name).testLoss(), near);
+        // The release did not fit a table's level. That may bring a gain of any size, so training is compared before
+        // it.
+        long delivered = Objects.requireNonNull(run.summary().delivered()).round();
+        double trained = run.rows(RoundsTable.SCHEMA).stream()
+                .filter(row -> row.whole(RoundsTable.ROUND) == delivered)
+                .findFirst()
+                .orElseThrow()
+                .number(RoundsTable.VALIDATION_LOSS);
+        boolean isLevelled = trained != run.summary().validationLoss();
+        assertThat(trained).isCloseTo(whole(home, name).validationLoss(), near);
+        double released = whole(home, name).testLoss();
+        assertThat(
+                        isLevelled
+                                ? Math.max(released, run.summary().testLoss())
+                                : run.summary().testLoss())
+                .isCloseTo(released, near);
         return run;
     }
 

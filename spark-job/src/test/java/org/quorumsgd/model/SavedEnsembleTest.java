@@ -133,7 +133,9 @@ public final class SavedEnsembleTest {
                 List.of("Graz", "Oslo", "Riga", "Graz", "Oslo", "Bern"),
                 0,
                 7,
-                "learning-rate.initial = 1e-30, start.from = \"" + directory.resolve("earlier") + "\"");
+                // A selection by mae keeps the level.
+                "learning-rate.initial = 1e-30, selection.metric = mae, start.from = \"" + directory.resolve("earlier")
+                        + "\"");
 
         SavedRun second = open(directory.resolve("second"));
         SavedRun first = open(directory.resolve("earlier"));

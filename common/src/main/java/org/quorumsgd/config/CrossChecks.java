@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 
 /** What one key asks of another: defaults that follow another key, and values that do not go together. */
 final class CrossChecks {
+    private static final int LARGEST_PYTHON_BATCH = 1 << 20;
+
     private static final List<Consumer<Inspection>> RULES = List.of(
             CrossChecks::exponentialsAreAbove0,
             look -> look.refuseUnlessANumberAnAgent(Keys.BATCH_SIZES),
@@ -18,6 +20,7 @@ final class CrossChecks {
                     Keys.MODEL_LABEL_SMOOTHING,
                     "0 with data.format = table"),
             CrossChecks::theQuadraticHasNoImages,
+            CrossChecks::pythonMinibatchesAreLimited,
             look -> look.refuse(
                     !look.is(Keys.QUORUM_FILTER, FilterName.LOW_PASS)
                             && !look.rule().settings.reads(Keys.QUORUM_FILTER),
@@ -147,6 +150,18 @@ final class CrossChecks {
             String expected = "> 0 with coupling.schedule = exponential";
             look.refuse(look.value(Keys.COUPLING_GAIN) == 0, Keys.COUPLING_GAIN, expected);
             look.refuse(look.is(Keys.COUPLING_FINAL_GAIN, Optional.of(0.0)), Keys.COUPLING_FINAL_GAIN, expected);
+        }
+    }
+
+    /** A preset's limit follows from its inputs, but only a trial with a whole minibatch shows those of a Python model. */
+    private static void pythonMinibatchesAreLimited(Inspection look) {
+        if (look.value(Keys.MODEL_PYTHON).isPresent()) {
+            String expected = "at most " + LARGEST_PYTHON_BATCH + " rows for a PyTorch model";
+            look.refuse(look.value(Keys.BATCH_SIZE) > LARGEST_PYTHON_BATCH, Keys.BATCH_SIZE, expected);
+            look.refuse(
+                    look.value(Keys.BATCH_SIZES).stream().anyMatch(size -> size > LARGEST_PYTHON_BATCH),
+                    Keys.BATCH_SIZES,
+                    expected);
         }
     }
 

@@ -9,7 +9,7 @@ final class Nesting {
     static final int MOST_LEVELS = 8;
 
     /** A path of a thousand names and more, for which the library allocates the square of its length. */
-    private static final Pattern ENDLESS_PATH = Pattern.compile("\\.(?:[^.\\s]{0,40}+\\.){999}");
+    private static final Pattern ENDLESS_PATH = Pattern.compile("\\.(?:[^.,\\s]{0,40}+\\.){999}");
 
     private Nesting() {}
 
@@ -29,13 +29,16 @@ final class Nesting {
      * What {@code reading} gives.
      *
      * @param origin names the file in the problem
-     * @throws InvalidInputException when it runs out of stack; it leaves nothing half done that anyone could see
+     * @throws InvalidInputException when it runs out of stack or heap; it leaves nothing half done that anyone could see
      */
     static <T> T limited(String origin, Supplier<T> reading) {
         try {
             return reading.get();
         } catch (StackOverflowError e) {
             throw tooDeep(origin);
+        } catch (OutOfMemoryError e) { // the library has no limit for substitutions that double each other
+            throw InvalidInputException.of(
+                    "Invalid substitutions in " + origin + ": they fill the memory (expected values of a usual size)");
         }
     }
 }

@@ -67,6 +67,25 @@ class DamagedInputTest {
     }
 
     @Test
+    void aLongListWithoutSpacesIsNoNesting() {
+        String text = "agents = 1024, learning-rate.multipliers = [" + "0.5,".repeat(1023) + "0.5]";
+        assertThat(ConfigurationLoader.fromText(text, "list.conf", List.of()).value(Keys.LEARNING_RATE_MULTIPLIERS))
+                .hasSize(1024);
+    }
+
+    @Test
+    void aPythonModelHasMinibatchesOfAtMostAMillionRows() {
+        String text = "model.python = \"m.py:parts\", data.path = rows.csv, batch-size = ";
+        assertThat(ConfigurationLoader.fromText(text + 1_048_576, "", List.of()).value(Keys.BATCH_SIZE))
+                .isEqualTo(1_048_576);
+        assertThat(catchThrowableOfType(
+                                InvalidInputException.class,
+                                () -> ConfigurationLoader.fromText(text + 1_048_577, "", List.of()))
+                        .problems())
+                .containsExactly("Invalid batch-size: 1048577 (expected at most 1048576 rows for a PyTorch model)");
+    }
+
+    @Test
     void deepNestingIsNamed() {
         assertThat(catchThrowableOfType(
                                 InvalidInputException.class,

@@ -1,5 +1,6 @@
 package org.quorumsgd.reading;
 
+import com.univocity.parsers.common.TextParsingException;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.data.text.CsvDialect;
 import org.quorumsgd.data.text.CsvDialect.Quoting;
+import org.quorumsgd.data.text.LongLines;
 import org.quorumsgd.data.text.ReaderOptions;
 import org.quorumsgd.data.text.RowNames;
 import org.quorumsgd.data.text.TableLayout;
@@ -130,6 +132,24 @@ final class CsvTable {
             implements SourceFiles.Inspection<CsvFile[]> {
         @Override
         public CsvFile[] of(HadoopFiles hadoop, Path file) throws IOException {
+            if (options.get("lineSep").isEmpty()) {
+                LongLines.refuse(hadoop, file);
+            }
+            try {
+                return detect(hadoop, file);
+            } catch (TextParsingException e) {
+                if (!(e.getCause() instanceof ArrayIndexOutOfBoundsException)) {
+                    throw e;
+                }
+                throw InvalidInputException.of(String.format(
+                        Locale.ROOT,
+                        "Invalid file %s: a wider row (expected at most %,d columns; store so many numbers as one array column of Parquet or JSON)",
+                        file,
+                        CsvDialect.mostColumns(options)));
+            }
+        }
+
+        private CsvFile[] detect(HadoopFiles hadoop, Path file) throws IOException {
             Optional<Charset> named = options.get(ReaderOptions.ENCODING).map(Charset::forName);
             // New data may be in UTF-8 although the training data needed the option.
             boolean isHint = followsTraining

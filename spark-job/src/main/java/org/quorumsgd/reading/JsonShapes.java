@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.values.ColumnReading;
 import org.quorumsgd.values.ColumnType;
 
@@ -40,6 +41,9 @@ final class JsonShapes implements Serializable {
     private static final int ROWS_OF_A_LIST = 20;
 
     private static final int LONGEST_EXAMPLE = 60;
+
+    /** Spark recurses into a schema, and some hundred levels overflow its stack. */
+    private static final int DEEPEST = 32;
 
     private enum Shape {
         VALUE("a single value"),
@@ -87,11 +91,15 @@ final class JsonShapes implements Serializable {
     }
 
     JsonShapes add(String text, String file) {
-        rows(text).forEach(row -> add(row, file));
+        rows(text).forEach(row -> add(row, file, 1));
         return this;
     }
 
-    private void add(JsonNode node, String file) {
+    private void add(JsonNode node, String file, int level) {
+        if (level > DEEPEST && node.isContainerNode()) {
+            throw InvalidInputException.of("Invalid file " + file + ": a row that nests deeper (expected at most "
+                    + DEEPEST + " levels of objects and lists)");
+        }
         if (node.isArray() && node.isEmpty()) {
             emptyLists++;
         } else if (!node.isNull()) {
@@ -104,14 +112,14 @@ final class JsonShapes implements Serializable {
         if (node.isArray()) {
             JsonShapes inner = elements == null ? new JsonShapes() : elements;
             elements = inner;
-            node.forEach(element -> inner.add(element, file));
+            node.forEach(element -> inner.add(element, file, level + 1));
         }
         Set<String> seen = new HashSet<>();
         node.fieldNames().forEachRemaining(name -> {
             JsonShapes field = fields.computeIfAbsent(key(name), first -> new JsonShapes());
             field.spellings.merge(name, 1L, Long::sum);
             field.twiceIn = seen.add(key(name)) ? field.twiceIn : file;
-            field.add(node.get(name), file);
+            field.add(node.get(name), file, level + 1);
         });
     }
 

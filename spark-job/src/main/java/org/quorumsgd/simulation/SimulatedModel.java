@@ -42,6 +42,7 @@ import org.quorumsgd.workload.RunLength;
 public record SimulatedModel(
         Configuration configuration, SimulationRules rules, UniformNoise noise, List<Double> gains) {
     private static final double HALF = 0.5;
+    private static final int BYTES_OF_A_RESULT = 200;
     /** Characters of an expression in a message. */
     private static final int MOST_SHOWN = 200;
 
@@ -70,6 +71,8 @@ public record SimulatedModel(
                     Keys.AGENTS.name(),
                     agents + " in " + dimension + " dimensions",
                     "at most " + SimulationRules.MOST_NUMBERS + " numbers in a simulation");
+        } else {
+            checkResults(configuration, problems, (double) agents * dimension);
         }
         if (!List.of(Algorithm.QSGD, Algorithm.EASGD).contains(configuration.value(Keys.ALGORITHM))) {
             problems.invalid(
@@ -81,6 +84,29 @@ public record SimulatedModel(
             if (!configuration.value(key).equals(key.defaultValue())) {
                 problems.invalid(configuration, key, "the default in a simulation, whose agents send no messages");
             }
+        }
+    }
+
+    /** The driver holds the last positions and three curves of every simulation. */
+    private static void checkResults(Configuration configuration, Problems problems, double numbers) {
+        int gains = configuration.value(Keys.SIMULATION_GAINS).size();
+        double points = (double) configuration.value(Keys.SIMULATION_STEPS)
+                / configuration.value(Keys.SIMULATION_MEASURE_EVERY_STEPS);
+        double bytes = (Float.BYTES * numbers + 3 * Double.BYTES * points + BYTES_OF_A_RESULT)
+                * gains
+                * configuration.value(Keys.SIMULATION_SIMULATIONS);
+        long heap = Runtime.getRuntime().maxMemory();
+        if (bytes > heap) {
+            problems.invalid(
+                    configuration,
+                    Keys.SIMULATION_SIMULATIONS,
+                    String.format(
+                            Locale.ROOT,
+                            "results that fit the driver's %,d MiB, but %d gains with %,.0f measured steps take %,.0f MiB",
+                            heap >> 20,
+                            gains,
+                            points,
+                            bytes / (1 << 20)));
         }
     }
 

@@ -165,7 +165,7 @@ public record CsvDialect(String encoding, String separator, String escape, boole
         settings.setNullValue("");
         settings.setEmptyValue("");
         settings.setMaxCharsPerColumn(-1);
-        settings.setMaxColumns(options.get("maxColumns").map(Integer::parseInt).orElse(MOST_COLUMNS));
+        settings.setMaxColumns(mostColumns(options));
         settings.setReadInputOnSeparateThread(false);
         CsvParser parser = new CsvParser(settings);
         String text =
@@ -176,6 +176,11 @@ public record CsvDialect(String encoding, String separator, String escape, boole
         return rows.map(List::of)
                 .filter(row -> row.size() > 1 || !String.join("", row).isBlank())
                 .toList();
+    }
+
+    /** Returns the number of columns beyond which Spark's parser, like {@link #rows}, fails. */
+    public static int mostColumns(ReaderOptions options) {
+        return options.get("maxColumns").map(Integer::parseInt).orElse(MOST_COLUMNS);
     }
 
     private static char character(String option) {

@@ -55,6 +55,7 @@ class _Model(Stage, JavaModel, RunResults):
 
     def save_run(self, directory: str | os.PathLike[str]) -> None:
         """Writes the run's files to a new local directory, which is also an MLflow model."""
+        self._refuse_thresholds()
         files = self.run_files()
         target = Path(directory)
         if target.exists():
@@ -110,11 +111,14 @@ class _Model(Stage, JavaModel, RunResults):
         """
         if not hasattr(value, "columns"):
             return float(self._apply("predict", value))
-        if self.hasParam("thresholds") and self.isSet("thresholds"):
-            predictor.refuse_thresholds(self.getOrDefault("thresholds"))
+        self._refuse_thresholds()
         if self._predictor is None:
             self._predictor = predictor.Predictor(self._serving_onnx())
         return self._predictor.predict(value)
+
+    def _refuse_thresholds(self) -> None:
+        if self.hasParam("thresholds") and self.isSet("thresholds"):
+            predictor.refuse_thresholds(self.getOrDefault("thresholds"))
 
     def _serving_onnx(self) -> bytes | None:
         """The JVM of a classic session outlives it. On Spark Connect, the model is only a reference."""

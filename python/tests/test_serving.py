@@ -149,7 +149,11 @@ def test_predict_agrees_with_transform(model: Any, new: DataFrame, expected: pd.
     _assert_same(pd.concat(model.predict(rows.iloc[at : at + 3]) for at in range(0, len(rows), 3)), expected)
     biased = model.copy().setThresholds([0.1, 0.2, 0.7])
     biased.save(tmp_path / "biased")
-    for refused in (lambda: biased.predict(rows), lambda: load_predictor(tmp_path / "biased")):
+    for refused in (
+        lambda: biased.predict(rows),
+        lambda: load_predictor(tmp_path / "biased"),
+        lambda: biased.save_run(tmp_path / "run"),
+    ):
         with pytest.raises(ValueError, match="Invalid thresholds"):
             refused()
 

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.NearestName;
+import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.reading.OpenedTable;
@@ -79,8 +80,12 @@ public record FirstLook(
         List<StructField> fields = new ArrayList<>(List.of(typed.schema().apply(label)));
         for (StructField field : typed.schema().fields()) {
             if (!field.name().equals(label) && !StructFields.isExpanded(typed.schema(), field)) {
-                unusable(field, source, unclear.get(field.name()))
-                        .ifPresentOrElse(why -> leftOut.put(field.name(), why), () -> fields.add(field));
+                Optional<String> unusable = unusable(field, source);
+                unusable.ifPresent(why -> leftOut.put(field.name(), why));
+                // An unclear column stays a feature, so that training names it unless the user leaves it out.
+                if (unusable.isEmpty() && !unclear.containsKey(field.name())) {
+                    fields.add(field);
+                }
             }
         }
         RowSample sample = RowSample.of(typed, fields);
@@ -106,6 +111,9 @@ public record FirstLook(
             }
         }
         if (features.isEmpty()) {
+            Problems problems = new Problems();
+            unclear.forEach((name, doubt) -> problems.add(doubt.problem(name, false)));
+            problems.throwIfAny();
             throw InvalidInputException.of(
                     "Invalid table: nothing to predict " + label + " from (expected other columns; "
                             + (leftOut.isEmpty() ? "it has none" : "left out: " + leftOut) + ")");
@@ -147,6 +155,10 @@ public record FirstLook(
                         .filter(name -> !name.matches("(?i)split|__index_level_\\d+__"))
                         .reduce((earlier, later) -> later))
                 .orElse("label");
+        List<String> alike = names.stream().filter(label::equalsIgnoreCase).toList();
+        if (alike.size() == 1) {
+            return alike.get(0);
+        }
         if (!names.contains(label)) {
             throw InvalidInputException.of("Invalid --label: " + label + " (expected a column of the table"
                     + NearestName.hint(label, names)
@@ -162,16 +174,12 @@ public record FirstLook(
         }
         if (doubt != null) {
             throw InvalidInputException.of("Invalid label " + label.name() + ": " + doubt.found() + " (expected "
-                    + doubt.expected() + "; add an option such as --option \"" + doubt.option() + "\")");
+                    + doubt.expected() + "; " + doubt.remedy("--option \"%s\"") + ")");
         }
     }
 
     /** Returns why the name or the type of a column rules it out. */
-    private static Optional<String> unusable(StructField field, SurveyedTable source, @Nullable UnclearColumn doubt) {
-        if (doubt != null) {
-            return Optional.of("it has " + doubt.found().replaceFirst("^written", "values written")
-                    + "; an option such as --option \"" + doubt.option() + "\" reads it");
-        }
+    private static Optional<String> unusable(StructField field, SurveyedTable source) {
         if (source.isUnnamed(field.name())) {
             return Optional.of("it has no name");
         }

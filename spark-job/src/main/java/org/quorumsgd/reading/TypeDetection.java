@@ -213,7 +213,9 @@ final class TypeDetection {
         List<String> others = survey.others();
         if (others.size() * (NUMBERS_PER_STRAY_TEXT + 1) <= survey.distinct() && !survey.hasLeadingZeros()) {
             String some = String.join("\", \"", others.subList(0, Math.min(3, others.size())));
-            return doubt("numbers except for \"" + some + "\"", "numbers", "nullValue=" + survey.example());
+            // A text with digits is a mistyped amount, which nullValue would discard.
+            String option = survey.example().matches("(?s).*\\d.*") ? "" : "nullValue=" + survey.example();
+            return doubt("numbers except for \"" + some + "\"", "numbers", option);
         }
         boolean isDate = survey.example().matches("\\d{1,2}([-./])\\d{1,2}\\1\\d{2,4}");
         if (survey.resemblesNumbersOrDates() && (!survey.hasLeadingZeros() || (isDate && !basic))) {

@@ -261,7 +261,8 @@ final class TextFilesTest {
                 .mapToObj(i -> i + ".5," + i % 2 + "\n")
                 .collect(Collectors.joining("", "x,y\n", "about 3,1\n"));
         assertThatThrownBy(() -> data(table, "data.label-column = y"))
-                .hasMessageStartingWith("Invalid column x: numbers except for \"about 3\"");
+                .hasMessageStartingWith(
+                        "Invalid column x: numbers except for \"about 3\" (expected numbers; correct that in the file, or add");
     }
 
     @Test

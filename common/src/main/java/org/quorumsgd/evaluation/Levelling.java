@@ -2,6 +2,7 @@ package org.quorumsgd.evaluation;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ModelQuestion;
@@ -12,6 +13,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.SelectionMetric;
+import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.task.Link;
 import org.quorumsgd.task.NetworkLoss;
@@ -48,7 +50,9 @@ public final class Levelling {
         return configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
                 && (task.loss().link() != Link.IDENTITY || task.loss().ofLabel() instanceof Squared)
                 && !OTHER_AIMS.contains(configuration.value(Keys.SELECTION_METRIC))
-                && 2 * epochs >= configuration.value(Keys.GROUPS);
+                // A final training ends at the selected epoch, which may be early.
+                && (2 * epochs >= configuration.value(Keys.GROUPS)
+                        || configuration.value(Keys.DATA_SPLIT_BY).equals(Optional.of(SplitBy.NONE)));
     }
 
     /**

@@ -83,7 +83,8 @@ public record FirstLook(
                 Optional<String> unusable = unusable(field, source);
                 unusable.ifPresent(why -> leftOut.put(field.name(), why));
                 // An unclear column stays a feature, so that training names it unless the user leaves it out.
-                if (unusable.isEmpty() && !unclear.containsKey(field.name())) {
+                if (unusable.isEmpty()
+                        && (!unclear.containsKey(field.name()) || SampledColumn.isNamedAsId(field.name()))) {
                     fields.add(field);
                 }
             }

@@ -45,6 +45,10 @@ public record SampledColumn(StructField field, List<@Nullable Object> values, lo
                 DataTypes.createStructField(name, SparkColumn.typeFor(type), true), values, values.size());
     }
 
+    static boolean isNamedAsId(String name) {
+        return IDENTIFIER.matcher(name).matches();
+    }
+
     String name() {
         return field.name();
     }
@@ -166,7 +170,7 @@ public record SampledColumn(StructField field, List<@Nullable Object> values, lo
         }
         // An id with a few rows each is worth learning, although most of its values are alone in a sample.
         boolean repeats = 4.0 * (sampled - distinct) * present >= (double) sampled * sampled;
-        return IDENTIFIER.matcher(name()).matches() && !repeats
+        return isNamedAsId(name()) && !repeats
                 ? Optional.of("it is an identifier, by its name and its many values")
                 : Optional.empty();
     }

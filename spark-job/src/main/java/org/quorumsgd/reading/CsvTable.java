@@ -132,7 +132,7 @@ final class CsvTable {
             implements SourceFiles.Inspection<CsvFile[]> {
         @Override
         public CsvFile[] of(HadoopFiles hadoop, Path file) throws IOException {
-            if (options.get("lineSep").isEmpty()) {
+            if (options.get("lineSep").orElse("\n").matches("[\r\n]+")) {
                 LongLines.refuse(hadoop, file);
             }
             try {

@@ -12,7 +12,6 @@ import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PeriodRule;
 import org.quorumsgd.config.Secrets;
-import org.quorumsgd.config.SelectionMetric;
 import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.config.TrainingLoss;
@@ -166,7 +165,6 @@ final class FinalTraining {
                 Setting.of(Keys.SELECTION_GROUPS, Objects.requireNonNullElse(delivered.groups(), List.of())),
                 Setting.of(Keys.ROUNDS, Optional.empty()),
                 Setting.of(Keys.SELECTION_KEEP, KeptModel.LAST),
-                Setting.of(Keys.SELECTION_METRIC, SelectionMetric.LOSS),
                 Setting.of(Keys.SELECTION_MODELS, 1),
                 Setting.of(Keys.SELECTION_PATIENCE, Optional.empty()),
                 Setting.of(Keys.SELECTION_THRESHOLD_METRIC, Optional.empty()),

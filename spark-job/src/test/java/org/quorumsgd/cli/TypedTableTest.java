@@ -43,6 +43,26 @@ final class TypedTableTest {
     }
 
     @Test
+    void anIdentifierIsLeftOutWhateverItsValuesLookLike() throws IOException {
+        InProcess trained = train("order_id,age,y", "C536379");
+
+        assertThat(trained.exitCode()).as("%s", trained).isZero();
+        assertThat(trained.toString()).contains("Left out: order_id");
+    }
+
+    @Test
+    void aFinalTrainingKeepsTheMetricThatDecidesWhetherItIsLevelled() throws IOException {
+        InProcess trained =
+                train("balance,age,y", "282.25", "--set=selection.refit=true", "--set=selection.metric=accuracy");
+
+        assertThat(trained.exitCode()).as("%s", trained).isZero();
+        assertThat(trained.toString()).doesNotContain("has no effect");
+        assertThat(directory.resolve("run/final/manifest.json"))
+                .content()
+                .containsPattern("\"metric\" *: \"accuracy\"");
+    }
+
+    @Test
     void theLabelIsFoundInAnotherLetterCase() throws IOException {
         InProcess trained = train("BALANCE,AGE,Y", "282.25");
 

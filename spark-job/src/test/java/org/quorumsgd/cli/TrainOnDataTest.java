@@ -73,7 +73,7 @@ final class TrainOnDataTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ../examples/penguins.csv                           | to train on data, add --label COLUMN
-            ../examples/penguins.csv --label=Sex               | did you mean sex?
+            ../examples/penguins.csv --label=sexx              | did you mean sex?
             ../examples/penguins.csv --label=sex --set=agent=2 | did you mean agents?
             ../conf/digits.conf --label=sex                    | Invalid --label: sex (expected none with
             ../conf/digits.conf --option=sep=;                 | Invalid --option: sep=; (expected none without

@@ -223,6 +223,7 @@ def test_class_weights_and_one_vs_rest_weights_move_the_probabilities(points):
 def test_a_warm_start_continues_from_a_model_or_its_path(regression, rows, tmp_path):
     regression.save(tmp_path / "model")
     still = QuorumRegressor(features_col="usage", label_col="spending", agents=2, rounds=1, learning_rate=1e-9)
+    still.setParams(selection_metric="mae")  # That keeps the level.
 
     for start in ({still.initial_model: regression}, {still.start_from: tmp_path / "model"}):
         continued = column(still.fit(rows, start), rows, "prediction")

@@ -199,14 +199,11 @@ final class ReleasedRunsTest {
                 .findFirst()
                 .orElseThrow()
                 .number(RoundsTable.VALIDATION_LOSS);
-        boolean isLevelled = trained != run.summary().validationLoss();
+        boolean isLevelled = trained != Objects.requireNonNull(run.summary().validationLoss());
         assertThat(trained).isCloseTo(whole(home, name).validationLoss(), near);
-        double released = whole(home, name).testLoss();
-        assertThat(
-                        isLevelled
-                                ? Math.max(released, run.summary().testLoss())
-                                : run.summary().testLoss())
-                .isCloseTo(released, near);
+        double released = Objects.requireNonNull(whole(home, name).testLoss());
+        double tested = Objects.requireNonNull(run.summary().testLoss());
+        assertThat(isLevelled ? Math.max(released, tested) : tested).isCloseTo(released, near);
         return run;
     }
 

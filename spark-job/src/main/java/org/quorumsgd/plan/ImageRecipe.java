@@ -118,11 +118,6 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
         return (int) Math.max(FEWEST_EPOCHS, Math.min(wanted, affordableEpochs()));
     }
 
-    /** Mirroring turns one digit or letter into another, and those are mostly grey. */
-    private boolean flips() {
-        return shape.channels() == 3;
-    }
-
     /** Returns the work of the whole run in images that are trained on. Evaluating an image costs a third of that. */
     double work() {
         double evaluated = epochs() * (survey.dataSet().train().size() - trainingImages())
@@ -155,9 +150,11 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
                 .warnings()
                 .forEach(warning -> remarks.add(Notice.warning(warning + ".").toString()));
         remarks.add("Network: resnet on images of " + shape + ", for " + epochs() + " epochs.");
-        if (flips()) {
+        if (survey.mayBeMirrored()) {
             remarks.add(
                     "Training images are mirrored at random. Set data.flip = false if left and right matter, as in text.");
+        } else if (shape.channels() == 3) {
+            remarks.add("Training images are not mirrored, because that changes their class.");
         }
         return remarks;
     }
@@ -242,7 +239,7 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
         String augmentation = "Augmentation. Turn off what would change an image's class, such as mirroring text.";
         boolean isLong = epochs() >= ENOUGH_EPOCHS;
         choices.add(Setting.of(Keys.DATA_CROP_PADDING, shape.smallerSide() / (isLong ? 8 : 14), augmentation));
-        choices.add(Setting.of(Keys.DATA_FLIP, flips(), augmentation));
+        choices.add(Setting.of(Keys.DATA_FLIP, survey.mayBeMirrored(), augmentation));
         choices.add(Setting.of(Keys.DATA_ERASE, isLong ? 0.25 : 0, augmentation));
         choices.add(Setting.of(Keys.DATA_JITTER, isLong ? 0.2 : 0, augmentation));
         return choices;

@@ -21,7 +21,7 @@ import org.quorumsgd.resources.Processor;
 final class ImageRecipeTest {
     private static ImageSurvey photos() {
         NoiseImages images = new NoiseImages(new ImageShape(3, 4, 4), 10, 50_000, new RandomStreams(1));
-        return new ImageSurvey(new ImageDataSet("photos", images, images), 3, 224, 224, true, "");
+        return new ImageSurvey(new ImageDataSet("photos", images, images), 3, 224, 224, true, "", true);
     }
 
     private static Configuration chosen(int gpus) {

@@ -15,9 +15,16 @@ import org.quorumsgd.data.io.HadoopFiles;
  * @param width the width of the first image
  * @param isResizable whether the images are pictures of any size, which a configuration can resize and convert
  * @param imageColumn the column of the images, if they are in a table
+ * @param mayBeMirrored whether they keep their class in a mirror. Grey ones are mostly digits or letters, and are not tested.
  */
 public record ImageSurvey(
-        ImageDataSet dataSet, int channels, int height, int width, boolean isResizable, String imageColumn) {
+        ImageDataSet dataSet,
+        int channels,
+        int height,
+        int width,
+        boolean isResizable,
+        String imageColumn,
+        boolean mayBeMirrored) {
     private static final int SAMPLE = 32;
 
     /** Spark often writes an empty first file. */
@@ -25,6 +32,8 @@ public record ImageSurvey(
 
     /** The sample is read as thumbnails, in colour. Hardly any file has as few bytes as they have values, so none is taken for pixels. */
     private static final ImageExtents THUMBNAIL = new ImageExtents(3, 4, 4);
+
+    private static final ImageExtents COMPARED = new ImageExtents(3, 16, 16);
 
     /**
      * Looks at a path. Returns nothing if it holds no images.
@@ -80,18 +89,28 @@ public record ImageSurvey(
         if (stored == null || isGiven) {
             ImageShape shape = source.shape();
             return new ImageSurvey(
-                    dataSet, shape.channels(), shape.height(), shape.width(), false, settings.imageColumn());
+                    dataSet,
+                    shape.channels(),
+                    shape.height(),
+                    shape.width(),
+                    false,
+                    settings.imageColumn(),
+                    shape.channels() == 3 && Mirroring.keepsClasses(dataSet.train()));
         }
         if (!stored.isFile()) {
             throw settings.extents().incomplete();
         }
+        boolean isGrey = isGrey(source);
         return new ImageSurvey(
                 dataSet,
-                isGrey(source) ? 1 : 3,
+                isGrey ? 1 : 3,
                 stored.first().height(),
                 stored.first().width(),
                 true,
-                settings.imageColumn());
+                settings.imageColumn(),
+                !isGrey
+                        && Mirroring.keepsClasses(ImageDataSets.open(settings.withExtents(COMPARED), files)
+                                .train()));
     }
 
     private static boolean isGrey(ImageSource source) {

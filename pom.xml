@@ -69,6 +69,7 @@
     <!-- 1.7 shuffles differently, so a resumed run would get another split, and train on its test rows. -->
     <commons-rng.version>1.6</commons-rng.version>
     <typesafe.config.version>1.4.10</typesafe.config.version>
+    <icu4j.version>79.1</icu4j.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>
     <twelvemonkeys.version>3.15.0</twelvemonkeys.version>

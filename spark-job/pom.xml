@@ -403,6 +403,7 @@
             <includes>
               <include>org.quorumsgd:*</include>
               <include>com.typesafe:config</include>
+              <include>com.ibm.icu:icu4j</include>
               <include>info.picocli:picocli</include>
               <include>me.tongfei:progressbar</include>
               <include>org.jline:*</include>
@@ -417,6 +418,11 @@
           </artifactSet>
           <!-- Hadoop distributions have an older Stax2. Our classes must not name these: those for Spark 4 are not rewritten. -->
           <relocations>
+            <!-- Spark 4 has another ICU. Only common names it. -->
+            <relocation>
+              <pattern>com.ibm.icu</pattern>
+              <shadedPattern>org.quorumsgd.shaded.icu</shadedPattern>
+            </relocation>
             <relocation>
               <pattern>com.fasterxml.aalto</pattern>
               <shadedPattern>org.quorumsgd.shaded.aalto</shadedPattern>
@@ -427,6 +433,12 @@
             </relocation>
           </relocations>
           <filters>
+            <filter>
+              <artifact>com.ibm.icu:icu4j</artifact>
+              <includes>
+                <include>com/ibm/icu/text/Charset*</include>
+              </includes>
+            </filter>
             <filter>
               <artifact>*:*</artifact>
               <excludes>

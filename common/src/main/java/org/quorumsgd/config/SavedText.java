@@ -1,28 +1,22 @@
 package org.quorumsgd.config;
 
+import com.ibm.icu.text.CharsetDetector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/**
- * The text of a configuration file, as the editors of any system save it: UTF-8, or UTF-16 and UTF-32 with a byte-order mark
- * or told by their zeros; lines end in LF, CR LF or CR alone.
- */
+/** The text of a file, as the programs of any system save it. ICU tells its encoding, and lines end in LF, CR LF or CR alone. */
 public final class SavedText {
     /** What stands for a byte that is no UTF-8: the character is lost. */
     static final char LOST = '\uFFFD';
 
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
-    /** Those of four bytes first: the mark of UTF-32LE begins with that of UTF-16LE. */
-    private static final List<Charset> WIDE = List.of(
-            Charset.forName("UTF-32LE"),
-            Charset.forName("UTF-32BE"),
-            StandardCharsets.UTF_16LE,
-            StandardCharsets.UTF_16BE);
+    /** What ICU gives UTF-16 without any evidence. */
+    private static final int NO_CONFIDENCE = 10;
 
     private SavedText() {}
 
@@ -38,29 +32,25 @@ public final class SavedText {
 
     /** Bytes of a code page that is not Unicode become U+FFFD, which {@link ConfigurationLoader} refuses in a value. */
     public static String of(byte[] file) {
-        String text = new String(file, charset(file));
-        String unmarked = !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
-        // The parser ends a comment at LF alone.
-        return unmarked.replace("\r\n", "\n").replace('\r', '\n');
+        return of(file, unicode(file).orElse(StandardCharsets.UTF_8));
     }
 
-    private static Charset charset(byte[] file) {
-        return WIDE.stream().filter(charset -> isOf(file, charset)).findFirst().orElse(StandardCharsets.UTF_8);
+    /** Returns the text without a byte-order mark, and with line feeds as line ends. */
+    public static String of(byte[] bytes, Charset encoding) {
+        String text = new String(bytes, encoding).replace("\r\n", "\n").replace('\r', '\n');
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
-    /** With a mark, or with the zeros of a first ASCII character, which no UTF-8 text has. */
-    private static boolean isOf(byte[] file, Charset charset) {
-        int first = first(file, charset);
-        return first == BYTE_ORDER_MARK || first > 0 && first < 128;
-    }
-
-    /** The first character as the charset would have it; 0 where there is none. */
-    private static int first(byte[] file, Charset charset) {
-        int bytes = "a".getBytes(charset).length;
-        if (file.length < bytes) {
-            return 0;
+    /** Returns the form of Unicode that a file begins in; for ASCII that is UTF-8. Code pages cannot be told apart reliably. */
+    @SuppressWarnings("deprecation") // the only way to save the time of the other recognisers
+    public static Optional<Charset> unicode(byte[] start) {
+        CharsetDetector detector = new CharsetDetector();
+        for (String name : CharsetDetector.getAllDetectableCharsets()) {
+            detector.setDetectableCharset(name, name.startsWith("UTF"));
         }
-        String start = new String(file, 0, bytes, charset);
-        return start.isEmpty() ? BYTE_ORDER_MARK : start.codePointAt(0); // some charsets drop the mark
+        return Stream.of(detector.setText(start).detectAll())
+                .filter(match -> match.getConfidence() > NO_CONFIDENCE)
+                .map(match -> Charset.forName(match.getName()))
+                .findFirst();
     }
 }

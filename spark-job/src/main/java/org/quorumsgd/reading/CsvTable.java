@@ -1,9 +1,10 @@
 package org.quorumsgd.reading;
 
 import com.univocity.parsers.common.TextParsingException;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -15,9 +16,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.io.IOUtils;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -45,21 +48,11 @@ final class CsvTable {
     private CsvTable() {}
 
     static RawTable open(ReadRequest request, SourceFiles files) {
-        RawTable table = withAnyQuoting(request, files, StandardCharsets.UTF_8);
-        Collection<ColumnSurvey> surveys = table.surveys().values();
-        boolean isWindows =
-                surveys.stream().anyMatch(survey -> !survey.undecodable().isEmpty())
-                        && surveys.stream().noneMatch(ColumnSurvey::hasAccents)
-                        && request.options().get(ReaderOptions.ENCODING).isEmpty();
-        return isWindows && !request.basic() ? withAnyQuoting(request, files, TextSample.WINDOWS) : table;
-    }
-
-    private static RawTable withAnyQuoting(ReadRequest request, SourceFiles files, Charset ofAscii) {
         RawTable doubtful = null;
         InvalidInputException malformed = null;
         for (Quoting quoting : request.basic() ? QUOTINGS.subList(0, 1) : QUOTINGS) {
             try {
-                RawTable table = surveyed(request, files, inspect(request, files, quoting, ofAscii));
+                RawTable table = surveyed(request, files, inspect(request, files, quoting));
                 boolean isContradicted = quoting.equals(QUOTINGS.get(0))
                         && request.options().get("escape").isEmpty()
                         && table.surveys().values().stream().anyMatch(ColumnSurvey::hasDoubledQuotes);
@@ -80,12 +73,10 @@ final class CsvTable {
         return doubtful;
     }
 
-    private static List<CsvFile> inspect(ReadRequest request, SourceFiles files, Quoting quoting, Charset ofAscii) {
-
+    private static List<CsvFile> inspect(ReadRequest request, SourceFiles files, Quoting quoting) {
         Inspector inspector = new Inspector(
                 request.options(),
                 quoting,
-                ofAscii.name(),
                 request.header().orElse(null),
                 request.knownNames(),
                 request.trained().map(TableReading::separator).orElse(""),
@@ -123,7 +114,6 @@ final class CsvTable {
     private record Inspector(
             ReaderOptions options,
             Quoting quoting,
-            String ofAscii,
             @Nullable Boolean header,
             Set<String> known,
             String trainedSeparator,
@@ -149,14 +139,25 @@ final class CsvTable {
             }
         }
 
+        @SuppressWarnings("StreamResourceLeak") // the caller closes it
+        private Stream<List<String>> allRows(HadoopFiles hadoop, Path file, CsvDialect dialect) {
+            try {
+                BufferedReader text =
+                        new BufferedReader(new InputStreamReader(hadoop.decompressed(file), dialect.encoding()));
+                return dialect.rows(text, options).onClose(() -> IOUtils.closeStream(text));
+            } catch (IOException e) {
+                throw TaskErrors.unreadable("file", file.toString(), "a file that can be read", e);
+            }
+        }
+
         private CsvFile[] detect(HadoopFiles hadoop, Path file) throws IOException {
             Optional<Charset> named = options.get(ReaderOptions.ENCODING).map(Charset::forName);
             // New data may be in UTF-8 although the training data needed the option.
             boolean isHint = followsTraining
                     && named.filter(encoding -> encoding.name().matches("windows-1252|ISO-8859-1"))
                             .isPresent();
-            TextSample sample = TextSample.of(
-                    hadoop, file, named.filter(encoding -> !isHint), named.orElse(Charset.forName(ofAscii)));
+            TextSample sample =
+                    TextSample.of(hadoop, file, named.filter(encoding -> !isHint), named.orElse(TextSample.WINDOWS));
             CsvDialect usual = CsvDialect.of(sample, options, quoting, basic, trainedSeparator, known.size());
             CsvDialect dialect = basic ? usual : usual.orSpaces(sample.head(), options, known);
             List<List<String>> head = dialect.rows(sample.head(), options);
@@ -164,10 +165,11 @@ final class CsvTable {
                 return new CsvFile[0];
             }
             List<List<String>> tail = sample.isWhole() ? head : dialect.rows(sample.tail(), options);
+            Supplier<Stream<List<String>>> all = sample.isWhole() ? head::stream : () -> allRows(hadoop, file, dialect);
             TableLayout layout = basic
                     ? TableLayout.plain(head.get(0), Optional.ofNullable(header))
                     : new RowNames(dialect, sample.head(), options)
-                            .in(TableLayout.of(head, tail, Optional.ofNullable(header), known), head);
+                            .in(TableLayout.of(head, tail, all, Optional.ofNullable(header), known), head);
             return new CsvFile[] {
                 new CsvFile(file.toString(), dialect, layout, !basic && RowNames.isShort(layout, head))
             };
@@ -193,7 +195,9 @@ final class CsvTable {
                 ColumnSurvey.of(rows.apply(request.session()), options),
                 first.dialect().separator(),
                 first.layout().header(),
-                notes(found, options));
+                notes(found, options),
+                false,
+                value -> RowPlace.ofValue(value, files.hadoop(), found));
     }
 
     private static Dataset<Row> read(

@@ -10,8 +10,6 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.io.compress.CompressionCodec;
-import org.apache.hadoop.io.compress.CompressionCodecFactory;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Quirk;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -60,9 +58,7 @@ final class JsonDocuments {
     }
 
     private static Start start(HadoopFiles hadoop, Path file) {
-        CompressionCodec codec = new CompressionCodecFactory(hadoop.configuration()).getCodec(file);
-        try (InputStream stored = hadoop.fileSystem(file).open(file);
-                InputStream in = codec == null ? stored : codec.createInputStream(stored);
+        try (InputStream in = hadoop.decompressed(file);
                 JsonParser parser = JsonShapes.JSON.createParser(in)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 return Start.OTHER;

@@ -113,7 +113,7 @@ final class JsonTable {
     }
 
     private static RawTable table(Function<SparkSession, Dataset<Row>> rows, List<String> notes) {
-        return new RawTable(rows, RawTable.Typing.LOOSE, Map.of(), "", true, notes, true);
+        return new RawTable(rows, RawTable.Typing.LOOSE, Map.of(), "", true, notes, true, value -> "");
     }
 
     private static RawTable asWritten(

@@ -61,6 +61,11 @@ final class NewDataForms {
     }
 
     private ColumnReading adapted(ColumnReading column, ColumnSurvey survey) {
+        if (table.typing() == RawTable.Typing.UNTYPED && !survey.undecodable().isEmpty() && !survey.hasAccents()) {
+            throw InvalidInputException.of(
+                    "Invalid column " + column.name() + ": undecodable text such as " + survey.undecodable()
+                            + " (expected one encoding from the start of the file on; save it in UTF-8)");
+        }
         if (column.form() == WrittenForm.INTEGER && survey.fits(WrittenForm.INTEGER)) {
             return column;
         }

@@ -1,12 +1,15 @@
 package org.quorumsgd.reading;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.data.ComposedText;
 
 /**
  * A source as it came, before its texts are converted.
@@ -16,6 +19,7 @@ import org.apache.spark.sql.SparkSession;
  * @param separator the separator of a CSV file; empty for other sources
  * @param notes what the user should know about the reading, one line each
  * @param omitsNulls whether a column without values may be absent, as in JSON
+ * @param placeOfValue says where a text first stands, to follow it in a message; it may say nothing
  */
 record RawTable(
         Function<SparkSession, Dataset<Row>> rows,
@@ -24,7 +28,8 @@ record RawTable(
         String separator,
         boolean header,
         List<String> notes,
-        boolean omitsNulls) {
+        boolean omitsNulls,
+        UnaryOperator<String> placeOfValue) {
 
     RawTable(
             Function<SparkSession, Dataset<Row>> rows,
@@ -33,7 +38,7 @@ record RawTable(
             String separator,
             boolean header,
             List<String> notes) {
-        this(rows, typing, surveys, separator, header, notes, false);
+        this(rows, typing, surveys, separator, header, notes, false, value -> "");
     }
 
     /** How far the source's own types can be trusted. */
@@ -51,11 +56,21 @@ record RawTable(
     }
 
     RawTable withSurveys(Map<String, ColumnSurvey> found) {
-        return new RawTable(rows, typing, found, separator, header, notes, omitsNulls);
+        return new RawTable(rows, typing, found, separator, header, notes, omitsNulls, placeOfValue);
+    }
+
+    /** Returns the table with other names for some columns, by their present ones. */
+    RawTable renamed(Map<String, String> names) {
+        Map<String, ColumnSurvey> moved = new LinkedHashMap<>();
+        surveys.forEach((name, survey) -> moved.put(names.getOrDefault(name, name), survey));
+        Function<SparkSession, Dataset<Row>> others = rows.andThen(table -> table.toDF(Stream.of(table.columns())
+                .map(name -> names.getOrDefault(ComposedText.of(name), name))
+                .toArray(String[]::new)));
+        return new RawTable(others, typing, moved, separator, header, notes, omitsNulls, placeOfValue);
     }
 
     RawTable withNote(String note) {
         List<String> all = Stream.concat(Stream.of(note), notes.stream()).toList();
-        return new RawTable(rows, typing, surveys, separator, header, all, omitsNulls);
+        return new RawTable(rows, typing, surveys, separator, header, all, omitsNulls, placeOfValue);
     }
 }

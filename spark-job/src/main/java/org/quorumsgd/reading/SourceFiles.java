@@ -25,7 +25,7 @@ import org.quorumsgd.data.io.HadoopFiles;
  */
 record SourceFiles(HadoopFiles hadoop, String path, List<String> names, List<String> partitions, boolean isWhole) {
     /** More files than this are inspected by the executors. */
-    private static final int MOST_ON_DRIVER = 64;
+    private static final int MOST_ON_DRIVER = 8;
 
     /** Something that is found out about one file. The result must not hold unmodifiable collections, which Kryo cannot read. */
     interface Inspection<T> extends Serializable {

@@ -63,6 +63,33 @@ public final class SurveyedTable {
                 : source.withSurveys(survey(rows, source.typing(), request.trained(), wanted));
     }
 
+    private SurveyedTable(SurveyedTable other, Map<String, String> names) {
+        table = other.table.renamed(names);
+        fields = other.fields;
+        surveyed = StructFields.appended(composed(table.rows().apply(other.surveyed.sparkSession())), fields);
+        schema = surveyed.schema();
+        options = other.options;
+        basic = other.basic;
+        zone = other.zone;
+    }
+
+    /** Returns the table in which a column has the first of these names that can only mean it, although in another letter case. */
+    SurveyedTable spelled(List<String> wanted) {
+        Map<String, String> names = new LinkedHashMap<>();
+        for (String name : wanted) {
+            List<StructField> alike = Stream.of(schema.fields())
+                    .filter(field -> field.name().equalsIgnoreCase(name))
+                    .toList();
+            if (alike.size() == 1
+                    && !StructFields.wasAppended(alike.get(0))
+                    && !StructFields.isExpanded(schema, alike.get(0))) {
+                names.putIfAbsent(alike.get(0).name(), name);
+            }
+        }
+        names.entrySet().removeIf(each -> each.getKey().equals(each.getValue()));
+        return names.isEmpty() ? this : new SurveyedTable(this, names);
+    }
+
     private Map<String, ColumnSurvey> survey(
             Dataset<Row> rows, RawTable.Typing typing, Optional<TableReading> trained, Predicate<String> wanted) {
         List<String> texts = new ArrayList<>();

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.commons.lang3.StringUtils;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -127,9 +129,40 @@ public final class TableOpener {
         if (training == null) {
             Key<Optional<String>> key =
                     configuration.value(Keys.DATA_TABLE).isPresent() ? Keys.DATA_TABLE : Keys.DATA_PATH;
-            training = survey(session, key.name(), configuration.value(key).orElseThrow(), earlier);
+            training = survey(session, key.name(), configuration.value(key).orElseThrow(), earlier)
+                    .spelled(names());
         }
         return training;
+    }
+
+    /** Returns the names of columns that the configuration or the earlier run has. */
+    private List<String> names() {
+        Stream<String> roles = Stream.of(
+                        Keys.DATA_WEIGHT_COLUMN,
+                        Keys.DATA_OFFSET_COLUMN,
+                        Keys.DATA_EXPOSURE_COLUMN,
+                        Keys.DATA_SPLIT_COLUMN,
+                        Keys.DATA_TIME_COLUMN,
+                        Keys.DATA_ENTITY_COLUMN,
+                        Keys.DATA_ID_COLUMN)
+                .flatMap(key -> configuration.value(key).stream());
+        Stream<String> stated = Stream.of(Keys.DATA_COLUMN_KINDS, Keys.DATA_MONOTONE_CONSTRAINTS)
+                .flatMap(key -> configuration.value(key).stream())
+                .map(entry -> StringUtils.substringBeforeLast(entry, "=").strip());
+        // A Python model reads its columns by the table's names, and has the default label even if it reads none.
+        boolean hasLabel = configuration.value(Keys.MODEL_PYTHON).isEmpty()
+                || !label.equals(Keys.DATA_LABEL_COLUMN.defaultValue());
+        return Stream.of(
+                        Stream.of(label).filter(name -> hasLabel),
+                        configuration.value(Keys.DATA_LABEL_COLUMNS).stream(),
+                        roles,
+                        configuration.value(Keys.DATA_FEATURES).stream().map(name -> name.replaceFirst("^!", "")),
+                        stated,
+                        earlier.stream().flatMap(own -> own.columns().stream()).map(ColumnReading::name),
+                        precedent.split().stream().flatMap(rule -> rule.columns().stream()))
+                .flatMap(names -> names)
+                .map(ComposedText::of)
+                .toList();
     }
 
     private OpenedTable opened(SparkSession session) {

@@ -194,7 +194,7 @@ final class TypeDetection {
             return Optional.empty();
         }
         if (!survey.undecodable().isEmpty()) {
-            return doubt("undecodable text such as " + survey.undecodable(), "text in UTF-8", "encoding=windows-1250");
+            return doubt("undecodable text such as " + survey.undecodable(), "text in UTF-8", "encoding=windows-1252");
         }
         if (survey.distinct() > 0 && survey.fits(DAY_FIRST) && survey.fits(MONTH_FIRST)) {
             String option =
@@ -215,7 +215,11 @@ final class TypeDetection {
             String some = String.join("\", \"", others.subList(0, Math.min(3, others.size())));
             // A text with digits is a mistyped amount, which nullValue would discard.
             String option = survey.example().matches("(?s).*\\d.*") ? "" : "nullValue=" + survey.example();
-            return doubt("numbers except for \"" + some + "\"", "numbers", option);
+            return doubt(
+                    "numbers except for \"" + some + "\""
+                            + table.placeOfValue().apply(others.get(Math.min(3, others.size()) - 1)),
+                    "numbers",
+                    option);
         }
         boolean isDate = survey.example().matches("\\d{1,2}([-./])\\d{1,2}\\1\\d{2,4}");
         if (survey.resemblesNumbersOrDates() && (!survey.hasLeadingZeros() || (isDate && !basic))) {

@@ -43,6 +43,7 @@ final class WorkbookTable {
             TableLayout layout = TableLayout.of(
                     rows.subList(0, inspected),
                     rows.subList(rows.size() - inspected, rows.size()),
+                    rows::stream,
                     request.header(),
                     request.knownNames());
             layout.notes().forEach(note -> notes.add(name + ": " + note));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -166,6 +168,47 @@ final class TextFilesTest {
         assertThat(rows("summary.csv", ratings + "Total,6\nAverage,2\n", utf8)).hasSize(3);
     }
 
+    @Test
+    void aRowIsATotalOnlyIfItsNumbersAreTheSums() throws IOException {
+        Charset utf8 = StandardCharsets.UTF_8;
+        String companies = "company,debt,margin\nBP,0.4,0.2\nEni,0.7,0.1\nShell,0.3,0.3\n";
+        assertThat(rows("oil.csv", companies + "Total,0.2,0.25\n", utf8)).hasSize(4);
+        assertThat(rows("sum and mean.csv", companies + "Total,1.4,0.2\n", utf8))
+                .hasSize(3);
+        assertThatThrownBy(() -> rows("filtered.csv", companies + "Total,14,6\n", utf8))
+                .hasMessageStartingWith("Invalid last row: Total, 14, 6");
+    }
+
+    /** The larger files are longer than the start that is read at once. */
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"csv, UTF-16, 3000", "csv.gz, UTF-8, 3000", "csv, x-UTF-16LE-BOM, 60000", "csv.gz, UTF-8, 120000"})
+    void aTotalIsFoundInAFileOfAnySizeAndKind(String ending, String encoding, int count) throws IOException {
+        String text = "shop,sales\n" + ("shop".repeat(20) + ",2.5\n").repeat(count) + "Total," + 5 * count / 2 + "\n";
+        Path file = directory.resolve("sales." + ending);
+        try (OutputStream stored = Files.newOutputStream(file);
+                OutputStream out = ending.endsWith("gz") ? new GZIPOutputStream(stored) : stored) {
+            out.write(text.getBytes(Charset.forName(encoding)));
+        }
+
+        assertThat(new TableOpener(Sources.configuration(file, ""))
+                        .open(session)
+                        .count())
+                .isEqualTo(count);
+    }
+
+    @Test
+    void aConfigurationNamesColumnsInAnyLetterCase() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("capitals.csv"), "CITY,RENT,Size,SIZE,W\nLyon,1.5,1,2,1\nGent,2,3,4,1\n");
+        String keys = "data { label-column = rent, features = [city, \"S*\"], weight-column = w }";
+
+        Dataset<Row> table = new TableOpener(Sources.configuration(file, keys)).open(session);
+
+        assertThat(table.columns()).contains("city", "rent", "w");
+        assertThat(table.select("rent").first().getDouble(0)).isEqualTo(1.5);
+    }
+
     /** Spark merges filters, and in a wide table evaluates what their conditions share before the first of them. */
     @Tag("slow")
     @ParameterizedTest
@@ -262,7 +305,7 @@ final class TextFilesTest {
                 .collect(Collectors.joining("", "x,y\n", "about 3,1\n"));
         assertThatThrownBy(() -> data(table, "data.label-column = y"))
                 .hasMessageStartingWith(
-                        "Invalid column x: numbers except for \"about 3\" (expected numbers; correct that in the file, or add");
+                        "Invalid column x: numbers except for \"about 3\" in line 22 (expected numbers; correct that in the file, or add");
     }
 
     @Test

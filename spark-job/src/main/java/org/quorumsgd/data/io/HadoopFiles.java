@@ -2,6 +2,7 @@ package org.quorumsgd.data.io;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.Serializable;
 import java.nio.file.Files;
@@ -19,6 +20,8 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.io.compress.CompressionCodec;
+import org.apache.hadoop.io.compress.CompressionCodecFactory;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 
@@ -122,6 +125,18 @@ public final class HadoopFiles implements Serializable {
     public boolean isFile(Path path) {
         FileStatus status = status(path);
         return status != null && status.isFile();
+    }
+
+    /** Opens a file, and decompresses it if its name says so. */
+    public InputStream decompressed(Path file) throws IOException {
+        CompressionCodec codec = new CompressionCodecFactory(configuration()).getCodec(file);
+        InputStream stored = fileSystem(file).open(file);
+        try {
+            return codec == null ? stored : codec.createInputStream(stored);
+        } catch (IOException e) {
+            stored.close();
+            throw e;
+        }
     }
 
     public HadoopFile file(Path path) {

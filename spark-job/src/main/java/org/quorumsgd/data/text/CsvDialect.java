@@ -4,6 +4,7 @@ import com.univocity.parsers.common.TextParsingException;
 import com.univocity.parsers.csv.CsvParser;
 import com.univocity.parsers.csv.CsvParserSettings;
 import com.univocity.parsers.csv.UnescapedQuoteHandling;
+import java.io.BufferedReader;
 import java.io.Serializable;
 import java.io.StringReader;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.quorumsgd.values.WrittenNumbers;
 
 /**
@@ -150,6 +152,13 @@ public record CsvDialect(String encoding, String separator, String escape, boole
 
     /** Splits some lines of the file into values as Spark will; an empty value is an empty text. */
     public List<List<String>> rows(String lines, ReaderOptions options) {
+        String text =
+                options.get("lineSep").map(end -> lines.replace(end, "\n")).orElse(lines);
+        return rows(new BufferedReader(new StringReader(text)), options).toList();
+    }
+
+    /** Does the same for a text of any length. */
+    public Stream<List<String>> rows(BufferedReader text, ReaderOptions options) {
         CsvParserSettings settings = new CsvParserSettings();
         settings.getFormat().setDelimiter(separator);
         settings.getFormat().setLineSeparator("\n");
@@ -168,14 +177,11 @@ public record CsvDialect(String encoding, String separator, String escape, boole
         settings.setMaxColumns(mostColumns(options));
         settings.setReadInputOnSeparateThread(false);
         CsvParser parser = new CsvParser(settings);
-        String text =
-                options.get("lineSep").map(end -> lines.replace(end, "\n")).orElse(lines);
         Stream<String[]> rows = multiLine
-                ? parser.parseAll(new StringReader(text)).stream()
+                ? StreamSupport.stream(parser.iterate(text).spliterator(), false)
                 : text.lines().map(parser::parseLine).filter(Objects::nonNull);
         return rows.map(List::of)
-                .filter(row -> row.size() > 1 || !String.join("", row).isBlank())
-                .toList();
+                .filter(row -> row.size() > 1 || !String.join("", row).isBlank());
     }
 
     /** Returns the number of columns beyond which Spark's parser, like {@link #rows}, fails. */

@@ -29,9 +29,10 @@ public final class CsvRows {
         }
         int titles = TableLayout.headerRow(rows, TableLayout.usualWidth(rows), Set.of());
         List<String> first = rows.get(rows.subList(0, titles).stream().anyMatch(isData) ? 0 : titles);
-        List<List<String>> skipped = TableLayout.of(rows, rows, Optional.of(true), Set.of()).skipped().stream()
-                .filter(isData.negate())
-                .toList();
+        List<List<String>> skipped =
+                TableLayout.of(rows, rows, rows::stream, Optional.of(true), Set.of()).skipped().stream()
+                        .filter(isData.negate())
+                        .toList();
         return Stream.concat(
                         Stream.of(first), rows.stream().filter(row -> !row.equals(first) && !skipped.contains(row)))
                 .filter(row -> TableLayout.filled(row) > 0)

@@ -1,15 +1,14 @@
 package org.quorumsgd.data.text;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Locale;
 import org.apache.hadoop.fs.FSDataInputStream;
-import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.io.compress.CompressionCodecFactory;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 
-/** Refuses a line whose copies would fill a task's heap. It reads one block in 32 MiB, and so cannot look into a compressed file. */
+/** Refuses a line whose copies would fill a task's heap. Of a file that is not compressed, it reads one block in 32 MiB. */
 public final class LongLines {
     private static final int MOST_MIB = 32;
     private static final int MOST_BYTES = MOST_MIB << 20;
@@ -19,26 +18,48 @@ public final class LongLines {
 
     /** @throws InvalidInputException if the file has such a line */
     public static void refuse(HadoopFiles hadoop, Path file) throws IOException {
-        FileSystem system = hadoop.fileSystem(file);
-        long length = system.getFileStatus(file).getLen();
-        if (length <= MOST_BYTES || new CompressionCodecFactory(hadoop.configuration()).getCodec(file) != null) {
-            return;
-        }
-        try (FSDataInputStream in = system.open(file)) {
-            long line = 0;
-            while (length - line > MOST_BYTES) {
-                long end = lastLineEnd(in, line, line + MOST_BYTES + 1);
-                if (end < 0) {
-                    throw InvalidInputException.of(String.format(
-                            Locale.ROOT,
-                            "Invalid file %s: a longer line from byte %,d on (expected lines of at most %d MiB)",
-                            file,
-                            line + 1,
-                            MOST_MIB));
-                }
-                line = end + 1;
+        long length = hadoop.fileSystem(file).getFileStatus(file).getLen();
+        try (InputStream in = hadoop.decompressed(file)) {
+            long line = in instanceof FSDataInputStream stored ? seek(stored, length) : scan(in);
+            if (line >= 0) {
+                throw InvalidInputException.of(String.format(
+                        Locale.ROOT,
+                        "Invalid file %s: a longer line from byte %,d on (expected lines of at most %d MiB)",
+                        file,
+                        line + 1,
+                        MOST_MIB));
             }
         }
+    }
+
+    /** Returns where the first long line begins, or -1. */
+    private static long seek(FSDataInputStream in, long length) throws IOException {
+        long line = 0;
+        while (length - line > MOST_BYTES) {
+            long end = lastLineEnd(in, line, line + MOST_BYTES + 1);
+            if (end < 0) {
+                return line;
+            }
+            line = end + 1;
+        }
+        return -1;
+    }
+
+    /** Does the same from start to end. */
+    private static long scan(InputStream in) throws IOException {
+        byte[] block = new byte[BLOCK_BYTES];
+        long line = 0;
+        long at = 0;
+        for (int read = in.read(block); read >= 0; read = in.read(block)) {
+            for (int i = 0; i < read; i++, at++) {
+                if (block[i] == '\n' || block[i] == '\r') {
+                    line = at + 1;
+                } else if (at - line >= MOST_BYTES) {
+                    return line;
+                }
+            }
+        }
+        return -1;
     }
 
     /** Returns -1 if there is none from {@code from} until before {@code to}. */

@@ -8,6 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,12 +52,17 @@ public record TableLayout(
      * Finds the layout.
      *
      * @param head the first rows
-     * @param tail the last rows; none if they are not known
+     * @param tail the last rows
+     * @param all reads the rows from the first on, which only a row of totals needs
      * @param header whether there is a header, if that is known
      * @param known the names, in lower case, that the header is expected to have
      */
     public static TableLayout of(
-            List<List<String>> head, List<List<String>> tail, Optional<Boolean> header, Set<String> known) {
+            List<List<String>> head,
+            List<List<String>> tail,
+            Supplier<Stream<List<String>>> all,
+            Optional<Boolean> header,
+            Set<String> known) {
         int width = usualWidth(head);
         int at = header.orElse(true) ? headerRow(head, width, known) : 0;
         List<String> first = head.get(at);
@@ -82,9 +89,21 @@ public record TableLayout(
         if (endsWithSeparator) {
             names.add("");
         }
+        IntPredicate isTotal = index -> {
+            if (!isSummary(TOTAL, tail, index)) {
+                return false;
+            }
+            try (Stream<List<String>> data = all.get()) {
+                return Totals.areSums(
+                        tail.get(index),
+                        data.skip(at)
+                                .takeWhile(row -> !row.equals(tail.get(index)))
+                                .filter(row -> !(isNamed && row.equals(first))));
+            }
+        };
         for (int last = tail.size() - 1; last > 1 && !tail.get(last).equals(first); last--) {
             List<String> row = tail.get(last);
-            if (isSummary(TOTAL, tail, last) || (isSummary(AVERAGE, tail, last) && isSummary(TOTAL, tail, last - 1))) {
+            if (isTotal.test(last) || (isSummary(AVERAGE, tail, last) && isTotal.test(last - 1))) {
                 skip(row, "as a row of totals", skipped, notes);
             } else if (isFootnote(row, tail.subList(0, last), names.size())) {
                 skip(row, "below the table", skipped, notes);

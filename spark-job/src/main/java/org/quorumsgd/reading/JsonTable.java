@@ -2,12 +2,16 @@ package org.quorumsgd.reading;
 
 import static org.apache.spark.sql.functions.col;
 
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
@@ -20,6 +24,10 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Quirk;
+import org.quorumsgd.config.SavedText;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.data.text.LongLines;
+import org.quorumsgd.data.text.TextSample;
 
 /** Opens JSON files that have one row per line, one array of rows, or the features of GeoJSON. */
 final class JsonTable {
@@ -34,15 +42,22 @@ final class JsonTable {
         Map<String, String> options = request.options().forSpark();
         options.putIfAbsent("mode", "FAILFAST");
         options.putIfAbsent("multiLine", String.valueOf(isArray));
-        Function<SparkSession, Dataset<Row>> texts =
-                any -> isGeoJson ? features(any, files, options) : texts(any, files, options);
+        boolean isStated = request.options().get("encoding").isPresent()
+                || request.options().get("lineSep").isPresent();
+        if (!isGeoJson && !isStated && !Boolean.parseBoolean(options.get("multiLine"))) {
+            files.inspect(session, (hadoop, file) -> {
+                LongLines.refuse(hadoop, file);
+                return true;
+            });
+        }
+        boolean isDecoded = !isGeoJson && !isStated && !request.basic() && !isUtf8(files);
+        Function<SparkSession, Dataset<Row>> texts = any -> isGeoJson
+                ? features(any, files, options)
+                : isDecoded ? decoded(any, files, options) : texts(any, files, options);
         // In the new rows of an earlier model, only the fields that were trained as text stay as they are.
         boolean keepsTexts = request.quirks().contains(Quirk.RAW_NESTED_VALUES);
-        boolean isPlain = request.basic()
-                || (keepsTexts && !request.isScored())
-                || request.options().get("encoding").isPresent()
-                || request.options().get("lineSep").isPresent();
-        if (isGeoJson || !isPlain) {
+        boolean isPlain = request.basic() || (keepsTexts && !request.isScored()) || isStated;
+        if (isGeoJson || isDecoded || !isPlain) {
             JsonShapes shapes = TaskErrors.unwrapped(() -> texts.apply(session)
                     .select(col("value"), functions.input_file_name())
                     .javaRDD()
@@ -51,7 +66,7 @@ final class JsonTable {
                             (sum, row) -> sum.add(row.getString(0), row.getString(1)),
                             JsonShapes::plus));
             List<String> notes = new ArrayList<>();
-            if (shapes.decide("", request.trained(), keepsTexts, notes) || isGeoJson) {
+            if (shapes.decide("", request.trained(), keepsTexts, notes) || isGeoJson || isDecoded) {
                 return rewritten(request, files, texts, options, shapes, notes);
             }
             return asWritten(request, files, options, notes);
@@ -61,6 +76,34 @@ final class JsonTable {
 
     private static Dataset<Row> texts(SparkSession session, SourceFiles files, Map<String, String> options) {
         return files.load(session.read().format("text").options(options).option("wholetext", options.get("multiLine")));
+    }
+
+    private static boolean isUtf8(SourceFiles files) {
+        return files.names().stream()
+                .limit(1)
+                .map(name -> SourceFiles.inspect(files.hadoop(), name, TextSample::encodingOf))
+                .allMatch(StandardCharsets.UTF_8::equals);
+    }
+
+    /** Spark reads text only as UTF-8, so one task decodes each whole file. */
+    private static Dataset<Row> decoded(SparkSession session, SourceFiles files, Map<String, String> options) {
+        HadoopFiles hadoop = files.hadoop();
+        boolean isOneRow = Boolean.parseBoolean(options.get("multiLine"));
+        UDF1<String, String[]> lines = name -> {
+            Path file = new Path(URI.create(name));
+            try (InputStream in = hadoop.decompressed(file)) {
+                String text = SavedText.of(in.readAllBytes(), TextSample.encodingOf(hadoop, file));
+                return isOneRow || text.stripLeading().startsWith("[")
+                        ? new String[] {text}
+                        : text.lines().toArray(String[]::new);
+            }
+        };
+        Column texts = functions
+                .udf(lines, DataTypes.createArrayType(DataTypes.StringType))
+                .apply(functions.input_file_name());
+        return files.load(session.read().format("binaryFile"))
+                .withColumn("value", texts)
+                .withColumn("value", functions.explode(col("value")));
     }
 
     private static Dataset<Row> features(SparkSession session, SourceFiles files, Map<String, String> options) {

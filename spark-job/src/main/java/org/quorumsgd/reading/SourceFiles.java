@@ -81,7 +81,7 @@ record SourceFiles(HadoopFiles hadoop, String path, List<String> names, List<Str
                 .collect());
     }
 
-    private static <T> T inspect(HadoopFiles hadoop, String name, Inspection<T> inspection) {
+    static <T> T inspect(HadoopFiles hadoop, String name, Inspection<T> inspection) {
         try {
             return inspection.of(hadoop, new Path(name));
         } catch (IOException e) {

@@ -190,10 +190,14 @@ final class TypeDetection {
     /** Returns why a column that stays text was probably meant as something else. */
     Optional<UnclearColumn> doubt(ColumnReading column) {
         ColumnSurvey survey = table.surveys().get(column.name());
-        if (survey == null || column.type() != ColumnType.TEXT || table.typing() != Typing.UNTYPED) {
+        if (survey == null || column.type() != ColumnType.TEXT || table.typing() == Typing.TYPED) {
             return Optional.empty();
         }
-        if (!survey.undecodable().isEmpty()) {
+        boolean isLoose = table.typing() == Typing.LOOSE;
+        if (isLoose && basic) {
+            return Optional.empty();
+        }
+        if (!survey.undecodable().isEmpty() && !isLoose) {
             return doubt("undecodable text such as " + survey.undecodable(), "text in UTF-8", "encoding=windows-1252");
         }
         if (survey.distinct() > 0 && survey.fits(DAY_FIRST) && survey.fits(MONTH_FIRST)) {
@@ -222,7 +226,7 @@ final class TypeDetection {
                     option);
         }
         boolean isDate = survey.example().matches("\\d{1,2}([-./])\\d{1,2}\\1\\d{2,4}");
-        if (survey.resemblesNumbersOrDates() && (!survey.hasLeadingZeros() || (isDate && !basic))) {
+        if (!isLoose && survey.resemblesNumbersOrDates() && (!survey.hasLeadingZeros() || (isDate && !basic))) {
             String option = isDate ? "dateFormat=dd/MM/yy" : "decimal=,";
             return doubt("written as " + survey.example(), "numbers or dates that are all written in one way", option);
         }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,18 @@ final class LimitsTest {
                 .doesNotThrowAnyException();
 
         assertRefused(train(withALineOf((32 << 20) + 1)), "rows.csv", "from byte 160,005 on", "32 MiB");
+    }
+
+    @Test
+    void soHasALineOfJsonOrOfACompressedFile() throws IOException {
+        Path packed = directory.resolve("rows.csv.gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
+            Files.copy(withALineOf((32 << 20) + 1), out);
+        }
+        assertRefused(train(packed), "rows.csv.gz", "from byte 160,005 on");
+
+        String text = "{\"x\":\"a\",\"y\":1}\n{\"y\":0}\n{\"x\":\"" + "a".repeat(32 << 20) + "\",\"y\":0}\n";
+        assertRefused(train(Files.writeString(directory.resolve("rows.jsonl"), text)), "rows.jsonl", "32 MiB");
     }
 
     @Test

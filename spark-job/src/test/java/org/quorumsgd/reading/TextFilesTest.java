@@ -168,6 +168,27 @@ final class TextFilesTest {
         assertThat(rows("summary.csv", ratings + "Total,6\nAverage,2\n", utf8)).hasSize(3);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "windows-1252"})
+    void jsonIsReadInTheEncodingsOfWindows(String encoding) throws IOException {
+        List<String> expected = rows("plain.jsonl", String.join("\n", ROWS), StandardCharsets.UTF_8);
+
+        assertThat(rows("the lines.jsonl", String.join("\r\n", ROWS) + "\r\n\r\n", Charset.forName(encoding)))
+                .isEqualTo(expected);
+        assertThat(rows("array.json", "[" + String.join(",\n", ROWS) + "]", Charset.forName(encoding)))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aTypoAmongTheNumbersOfJsonIsRejected() {
+        String lines = IntStream.range(0, 20)
+                .mapToObj(i -> "{\"x\":" + i + ".5}\n")
+                .collect(Collectors.joining("", "", "{\"x\":\"3.5-\"}"));
+
+        assertThatThrownBy(() -> rows("typo.jsonl", lines, StandardCharsets.UTF_8))
+                .hasMessageStartingWith("Invalid column x: numbers except for \"3.5-\"");
+    }
+
     @Test
     void aRowIsATotalOnlyIfItsNumbersAreTheSums() throws IOException {
         Charset utf8 = StandardCharsets.UTF_8;

@@ -146,6 +146,11 @@ class _Estimator(KeyParams, Stage, JavaEstimator[M], HasWeightCol, HasValidation
         fitted = self.copy()  # A CrossValidator calls fit from several threads.
         logs = tracking.is_wanted() and self.getOrDefault("output.mlflow")
         if logs:
+            if self.hasParam("thresholds") and self.isSet("thresholds"):
+                raise ParameterError(
+                    f"Invalid thresholds: {self.getOrDefault('thresholds')} (expected none, because the model in "
+                    "MLflow would not apply them; set output_mlflow=False, or selection_threshold for two classes)"
+                )
             fitted.option("output.mlflow", False)  # Python logs the run, so the JVM must not.
         warnings, remote = FitWarnings(), is_connect(dataset.sparkSession)
         with one_line():

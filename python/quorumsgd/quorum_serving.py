@@ -374,7 +374,7 @@ class Model:
 
     def predict(self, data: pd.DataFrame, params: dict[str, Any] | None = None) -> pd.DataFrame:
         """Returns the prediction and each class's probability, with the index of the given rows."""
-        given = self._given(data)
+        given, data = self._spelled(self._given(data)), self._spelled(data)
         for struct in dict.fromkeys(each.struct for each in self._columns if each.struct and each.name not in data):
             paths = [each.name[len(struct) + 1 :] for each in self._columns if each.struct == struct]
             _refuse_unknown_fields(struct, paths, self._fields, data.get(struct, ()))
@@ -397,6 +397,14 @@ class Model:
         calls = [self._run(data.iloc[row : row + _ROWS_PER_CALL] if len(starts) > 1 else data) for row in starts]
         outputs = {name: np.concatenate([call[place] for call in calls]) for place, name in enumerate(names)}
         return pd.DataFrame(outputs, index=given.index)
+
+    def _spelled(self, data: pd.DataFrame) -> pd.DataFrame:
+        """Returns the rows with the model's names for the columns that differ from them only in their letter case."""
+        wanted = {each.struct or each.name for each in self._columns}
+        missing = {name.lower(): name for name in sorted(wanted) if name not in data}
+        others = {each: missing.get(str(each).lower()) for each in data.columns if each not in wanted}
+        names = {each: name for each, name in others.items() if name}
+        return data.rename(columns=names) if names else data
 
     def _given(self, data: pd.DataFrame) -> pd.DataFrame:
         """Returns the caller's rows. MLflow's check of the signature drops their index and rounds long integers."""

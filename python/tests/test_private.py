@@ -122,7 +122,7 @@ def test_a_saved_model_holds_no_value_of_a_single_row_and_still_explains(spark, 
     who = draw.integers(0, 900, 1200)
     people = pd.DataFrame({"email": [f"p{each}@example.org" for each in who], "salary": draw.normal(5e4, 1e4, 1200)})
     people["team"] = np.where(people.salary > 5e4, "high", "low")
-    people["label"] = people.salary / 1e4
+    people["label"] = people.salary / 1e4 + draw.normal(0, 0.1, 1200)
     rows = spark.createDataFrame(people)
     keys = {"features_col": ["*"], "pred_contrib_col": "why", "agents": 1, "output_mlflow": False, "progress": False}
 

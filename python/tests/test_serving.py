@@ -147,6 +147,7 @@ def test_predict_agrees_with_transform(model: Any, new: DataFrame, expected: pd.
     model.save(tmp_path / "saved")
     _assert_same(load_predictor(tmp_path / "saved").predict(rows), expected)
     _assert_same(pd.concat(model.predict(rows.iloc[at : at + 3]) for at in range(0, len(rows), 3)), expected)
+    _assert_same(model.predict(rows.rename(columns=str.upper)), expected)
     biased = model.copy().setThresholds([0.1, 0.2, 0.7])
     biased.save(tmp_path / "biased")
     for refused in (

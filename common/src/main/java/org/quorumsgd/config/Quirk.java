@@ -16,6 +16,8 @@ public enum Quirk {
     HASHED_RECORDS,
     /** Fitting the table again may give the same records, but other bins or scales. */
     OTHER_BINS_AND_SCALES,
+    /** Its preparation has ids and label statistics of fewer than five rows, and its table was not searched for ids or copies of the label. */
+    RARE_IDS,
     /** The same PyTorch model may have exchanged other buffers than it does today. */
     OTHER_BUFFERS,
     /** The state of a PyTorch optimiser holds the rates of its last step, as the schedule has scaled them. */

@@ -19,7 +19,8 @@ final class ManifestMigration {
             Quirk.OTHER_BINS_AND_SCALES, 4,
             Quirk.ROUNDED_WHOLE_NUMBERS, 5,
             Quirk.GEOJSON_AS_ONE_ROW, 5,
-            Quirk.HASHED_RECORDS, 7);
+            Quirk.HASHED_RECORDS, 7,
+            Quirk.RARE_IDS, 7);
 
     /** The same for the quirks that only the runs of a PyTorch model have. */
     private static final Map<Quirk, Integer> LAST_OF_PYTORCH = Map.of(Quirk.SCALED_RATES, 1, Quirk.OTHER_BUFFERS, 5);

@@ -49,7 +49,7 @@ final class JavaRow implements RawRow {
         return value;
     }
 
-    /** As in Spark, the letter case of a field does not matter. */
+    /** As in Spark, the letter case of a name does not matter. */
     private static @Nullable Object get(Map<?, ?> row, String name, boolean isStruct) {
         Object found = row.containsKey(name) ? row.get(name) : ABSENT;
         if (isStruct && (found == null || ABSENT.equals(found))) {
@@ -58,6 +58,12 @@ final class JavaRow implements RawRow {
                     return field.getValue();
                 }
             }
+        }
+        if (ABSENT.equals(found)) {
+            List<?> alike = row.keySet().stream()
+                    .filter(key -> name.equalsIgnoreCase(String.valueOf(key)))
+                    .toList();
+            return alike.size() == 1 ? row.get(alike.get(0)) : found;
         }
         return found;
     }

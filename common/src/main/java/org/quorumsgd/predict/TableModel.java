@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -76,6 +77,16 @@ public final class TableModel {
         }
         if (Files.exists(directory.resolve(NightlyFiles.REFUSED))) {
             throw invalid(directory, NightlyFiles.NOT_REFUSED);
+        }
+        Path parameters = directory.resolve(StageThresholds.DIRECTORY);
+        if (Files.isDirectory(parameters)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(parameters, StageThresholds.FILES)) {
+                for (Path file : files) {
+                    try (InputStream in = Files.newInputStream(file)) {
+                        StageThresholds.refuse(in);
+                    }
+                }
+            }
         }
         for (String inner : List.of("run", DeliveredModel.FINAL)) {
             if (Files.isDirectory(directory.resolve(inner))) {

@@ -40,9 +40,9 @@ final class StoredFileTest {
 
     @ParameterizedTest
     @CsvSource({
-        "7, HASHED_RECORDS",
-        "5, ROUNDED_WHOLE_NUMBERS GEOJSON_AS_ONE_ROW HASHED_RECORDS",
-        "3, RAW_NESTED_VALUES ROUNDED_WHOLE_NUMBERS GEOJSON_AS_ONE_ROW HASHED_RECORDS OTHER_BINS_AND_SCALES"
+        "7, HASHED_RECORDS RARE_IDS",
+        "5, ROUNDED_WHOLE_NUMBERS GEOJSON_AS_ONE_ROW HASHED_RECORDS RARE_IDS",
+        "3, RAW_NESTED_VALUES ROUNDED_WHOLE_NUMBERS GEOJSON_AS_ONE_ROW HASHED_RECORDS OTHER_BINS_AND_SCALES RARE_IDS"
     })
     void aTablesNumberBecomesNamedQuirksOnce(int behaviour, String quirks) throws IOException {
         JsonNode manifest = manifest("'behaviour': " + behaviour + ", 'data': {'format': 'table'}");

@@ -1,15 +1,19 @@
 package org.quorumsgd.cli;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ProblemName;
+import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.predict.StageThresholds;
 import org.quorumsgd.report.BatchRun;
 import org.quorumsgd.report.ComparisonReport;
 import org.quorumsgd.report.GateVerdict;
@@ -58,6 +62,15 @@ record RunToScore(SavedRun saved, Optional<String> note) {
             throw invalid(path, insteadOfBatch(given));
         }
         SavedRun saved = SavedRun.openUnfinished(path, hadoop, overrides);
+        HadoopFiles files = HadoopFiles.of(hadoop);
+        Path parameters = new Path(given.path(), StageThresholds.DIRECTORY);
+        if (files.isDirectory(parameters)) {
+            for (Path file : files.matching(new Path(parameters, StageThresholds.FILES).toString())) {
+                try (InputStream in = files.decompressed(file)) {
+                    StageThresholds.refuse(in);
+                }
+            }
+        }
         return new RunToScore(saved, note(saved.directory()));
     }
 

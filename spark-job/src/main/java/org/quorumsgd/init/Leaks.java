@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
@@ -21,6 +22,11 @@ public final class Leaks {
 
     /** The share of rows that may contradict a leak. */
     private static final double EXCEPTIONS = 0.01;
+
+    private static final int VALUES_OF_A_CLASS = 3;
+
+    /** A text with more values is an id, which the split holds out whole. */
+    private static final int MOST_STATES = 20;
 
     private static final int MOST_PAIRED_COLUMNS = 300;
     private static final double TOLERANCE = 1e-6;
@@ -77,12 +83,30 @@ public final class Leaks {
         return leaks;
     }
 
+    /**
+     * Returns whether a column is the label in other words: a status, an amount or a date that only one class has, or the same number in another unit. A
+     * column with many more values may be the label's cause, as a temperature is that of an alarm.
+     */
+    static boolean restates(SampledColumn feature, SampledColumn label) {
+        boolean areNumbers = feature.type() == ColumnType.NUMBER && label.type() == ColumnType.NUMBER;
+        long most = Math.max(VALUES_OF_A_CLASS * label.distinct(), feature.type() == ColumnType.TEXT ? MOST_STATES : 0);
+        return marks(null, feature, label)
+                || marks(0.0, feature, label)
+                || (feature.distinct() <= most
+                        && (predicts(feature.values(), label) || (areNumbers && sorts(feature, label))));
+    }
+
     private static boolean determines(SampledColumn feature, SampledColumn label) {
-        List<@Nullable Object> isMissing = new ArrayList<>();
-        feature.values().forEach(value -> isMissing.add(value == null));
         return predicts(feature.values(), label)
-                || (isMissing.contains(true) && predicts(isMissing, label))
+                || marks(null, feature, label)
                 || (feature.type() != ColumnType.TEXT && sorts(feature, label));
+    }
+
+    /** Whether the label follows from whether a row has this value. */
+    private static boolean marks(@Nullable Object mark, SampledColumn feature, SampledColumn label) {
+        List<@Nullable Object> isMarked = new ArrayList<>();
+        feature.values().forEach(value -> isMarked.add(Objects.equals(value, mark)));
+        return isMarked.contains(true) && predicts(isMarked, label);
     }
 
     /** Whether most rows share their value with others, and rows with the same value have the same label. */

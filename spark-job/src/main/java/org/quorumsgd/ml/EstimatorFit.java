@@ -1,11 +1,13 @@
 package org.quorumsgd.ml;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.PredictorParams;
+import org.apache.spark.ml.param.shared.HasThresholds;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.quorumsgd.config.Configuration;
@@ -19,6 +21,7 @@ import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.plan.Draft;
 import org.quorumsgd.plan.FitRequest;
 import org.quorumsgd.plan.Planner;
+import org.quorumsgd.predict.StageThresholds;
 
 /** The {@link Fit} of a classifier or a regressor. */
 final class EstimatorFit {
@@ -32,6 +35,11 @@ final class EstimatorFit {
         this.estimator = estimator;
         this.classes = classes;
         this.columns = FitColumns.of(estimator, rows.schema());
+        if (text(Keys.OUTPUT_DIR).isPresent()
+                && estimator instanceof HasThresholds own
+                && own.isSet(own.thresholds())) {
+            throw StageThresholds.refusal(Arrays.toString(own.getThresholds()) + " with " + Keys.OUTPUT_DIR.name());
+        }
         this.fit = new Fit(rows.sparkSession(), Fit.newId(estimator.uid()), text(Keys.OUTPUT_DIR), false);
         this.view = fit.id.replaceAll("\\W", "_");
     }

@@ -22,8 +22,13 @@ import org.quorumsgd.run.SplitRule;
 public record RecordedTable(HadoopDirectory directory, Configuration configuration, Set<Quirk> quirks) {
 
     /** Returns whether the run has written them. A preset writes its preparation last, and a PyTorch model its reading. */
-    public boolean exist() throws IOException {
-        return directory.has(configuration.value(Keys.MODEL_PYTHON).isEmpty() ? Preprocessing.FILE : TableReading.NAME);
+    public boolean exist() {
+        try {
+            return directory.has(
+                    configuration.value(Keys.MODEL_PYTHON).isEmpty() ? Preprocessing.FILE : TableReading.NAME);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns how the run itself reads and splits its table. */

@@ -240,7 +240,7 @@ public final class Planner {
                 ? PlannedRun.Start.RESUMED
                 : request.resumes() ? PlannedRun.Start.AGAIN : PlannedRun.Start.NEW;
         Optional<RecordedTable> table = before.isPresent() && problems.isEmpty()
-                ? RecordedRun.table(RunDirectory.open(hadoop, request.output(), request.id()))
+                ? Optional.of(RecordedRun.files(RunDirectory.open(hadoop, request.output(), request.id())))
                 : Optional.empty();
         Experiment prepared = problems.attempt(() -> Experiment.prepare(effective, hadoop, table));
         if (prepared != null) {

@@ -72,11 +72,15 @@ public final class RecordedRun {
 
     /** Returns what a run has decided about its table, if it has come so far. A final training has moved these files. */
     public static Optional<RecordedTable> table(RunDirectory run) throws IOException {
+        return Optional.of(files(run)).filter(RecordedTable::exist);
+    }
+
+    /** Returns where it has done so, or will. */
+    static RecordedTable files(RunDirectory run) throws IOException {
         Manifest manifest = run.manifest();
         HadoopDirectory first = run.files().subdirectory(DeliveredModel.FIRST);
-        RecordedTable files = new RecordedTable(
+        return new RecordedTable(
                 first.has(RunFiles.MANIFEST) ? first : run.files(), configuration(manifest), manifest.quirks());
-        return files.exist() ? Optional.of(files) : Optional.empty();
     }
 
     /** Adds a problem for each key whose value would give another result than the run had. */

@@ -156,8 +156,7 @@ final class CsvTable {
             boolean isHint = followsTraining
                     && named.filter(encoding -> encoding.name().matches("windows-1252|ISO-8859-1"))
                             .isPresent();
-            TextSample sample =
-                    TextSample.of(hadoop, file, named.filter(encoding -> !isHint), named.orElse(TextSample.WINDOWS));
+            TextSample sample = TextSample.of(hadoop, file, named.filter(encoding -> !isHint), named);
             CsvDialect usual = CsvDialect.of(sample, options, quoting, basic, trainedSeparator, known.size());
             CsvDialect dialect = basic ? usual : usual.orSpaces(sample.head(), options, known);
             List<List<String>> head = dialect.rows(sample.head(), options);

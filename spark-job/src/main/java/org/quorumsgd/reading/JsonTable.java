@@ -4,7 +4,6 @@ import static org.apache.spark.sql.functions.col;
 
 import java.io.InputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,13 +43,17 @@ final class JsonTable {
         options.putIfAbsent("multiLine", String.valueOf(isArray));
         boolean isStated = request.options().get("encoding").isPresent()
                 || request.options().get("lineSep").isPresent();
-        if (!isGeoJson && !isStated && !Boolean.parseBoolean(options.get("multiLine"))) {
-            files.inspect(session, (hadoop, file) -> {
-                LongLines.refuse(hadoop, file);
-                return true;
-            });
-        }
-        boolean isDecoded = !isGeoJson && !isStated && !request.basic() && !isUtf8(files);
+        boolean hasLines = !Boolean.parseBoolean(options.get("multiLine"))
+                && options.getOrDefault("lineSep", "\n").matches("[\r\n]+");
+        List<String> encodings = isGeoJson
+                ? List.of()
+                : files.inspect(session, (hadoop, file) -> {
+                    if (hasLines) {
+                        LongLines.refuse(hadoop, file);
+                    }
+                    return TextSample.encodingOf(hadoop, file).name();
+                });
+        boolean isDecoded = !isStated && !request.basic() && !encodings.stream().allMatch("UTF-8"::equals);
         Function<SparkSession, Dataset<Row>> texts = any -> isGeoJson
                 ? features(any, files, options)
                 : isDecoded ? decoded(any, files, options) : texts(any, files, options);
@@ -66,6 +69,10 @@ final class JsonTable {
                             (sum, row) -> sum.add(row.getString(0), row.getString(1)),
                             JsonShapes::plus));
             List<String> notes = new ArrayList<>();
+            if (isDecoded && encodings.contains(TextSample.WINDOWS.name())) {
+                notes.add(
+                        "A file is not in UTF-8 and is read as windows-1252; the option encoding names another encoding");
+            }
             if (shapes.decide("", request.trained(), keepsTexts, notes) || isGeoJson || isDecoded) {
                 return rewritten(request, files, texts, options, shapes, notes);
             }
@@ -76,13 +83,6 @@ final class JsonTable {
 
     private static Dataset<Row> texts(SparkSession session, SourceFiles files, Map<String, String> options) {
         return files.load(session.read().format("text").options(options).option("wholetext", options.get("multiLine")));
-    }
-
-    private static boolean isUtf8(SourceFiles files) {
-        return files.names().stream()
-                .limit(1)
-                .map(name -> SourceFiles.inspect(files.hadoop(), name, TextSample::encodingOf))
-                .allMatch(StandardCharsets.UTF_8::equals);
     }
 
     /** Spark reads text only as UTF-8, so one task decodes each whole file. */

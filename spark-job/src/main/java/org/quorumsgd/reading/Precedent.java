@@ -18,4 +18,8 @@ public record Precedent(
     public static Precedent inherited(Optional<TableReading> reading, Optional<SplitRule> split) {
         return new Precedent(reading, Set.of(), split, false);
     }
+
+    public Precedent with(Set<Quirk> others) {
+        return new Precedent(reading, others, split, isBinding);
+    }
 }

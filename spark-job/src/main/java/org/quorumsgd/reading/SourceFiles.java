@@ -81,7 +81,7 @@ record SourceFiles(HadoopFiles hadoop, String path, List<String> names, List<Str
                 .collect());
     }
 
-    static <T> T inspect(HadoopFiles hadoop, String name, Inspection<T> inspection) {
+    private static <T> T inspect(HadoopFiles hadoop, String name, Inspection<T> inspection) {
         try {
             return inspection.of(hadoop, new Path(name));
         } catch (IOException e) {

@@ -39,6 +39,7 @@ record Continuation(Manifest before, Optional<String> begunWith, Set<Quirk> quir
         boolean isUnrecorded = before.quirks().contains(Quirk.HASHED_RECORDS)
                 && RecordedRun.table(directory).isEmpty();
         Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
+        before.quirks().stream().filter(Quirk.RARE_IDS::equals).forEach(quirks::add);
         if (!isUnrecorded) {
             quirks.addAll(before.quirks());
             quirks.removeAll(List.of(

@@ -16,6 +16,7 @@ import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.HeldRun;
@@ -175,8 +176,29 @@ final class FinalTraining {
             long period = first.experiment().length().steps(delivered.epoch()) / delivered.round();
             keys.add(Setting.of(Keys.COUPLING_PERIOD, Math.toIntExact(Math.max(1, period))));
         }
+        SavedRun saved = SavedRun.openUnfinished(validated.path().toString(), first.hadoop(), List.of())
+                .firstRun(List.of());
+        if (configuration.value(Keys.DATA_ENTITY_COLUMN).isEmpty()) {
+            saved.split()
+                    .filter(rule -> rule.by() == SplitBy.ENTITY)
+                    .ifPresent(rule -> keys.addAll(ofEntity(rule.columns().get(0), saved)));
+        }
         task(validated).flatMap(Task::calibrationSetting).ifPresent(keys::add);
         return plan(DeliveredModel.FINAL, keys);
+    }
+
+    /** States an id that the split has found, which stays a feature if it is one. */
+    private List<Setting> ofEntity(String id, SavedRun validated) {
+        Stream<String> feature = Stream.ofNullable(validated.preparation())
+                .flatMap(preparation -> preparation.columns().stream())
+                .map(Column::name)
+                .filter(id::equals);
+        return List.of(
+                Setting.of(Keys.DATA_ENTITY_COLUMN, Optional.of(id)),
+                Setting.of(
+                        Keys.DATA_FEATURES,
+                        Stream.concat(configuration.value(Keys.DATA_FEATURES).stream(), feature)
+                                .toList()));
     }
 
     private static DeliveredModel delivered(RunDirectory run) throws IOException {

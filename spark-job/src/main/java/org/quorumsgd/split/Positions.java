@@ -43,15 +43,23 @@ final class Positions {
 
     private Positions() {}
 
-    /** Returns the position as a double, which is null where the time, entity or identifier is missing. */
+    /** Returns the position as a double, which is null where the stated time, entity or identifier is missing. */
     static Column of(StructType schema, SplitRule rule) {
         if (rule.by() == SplitBy.TIME) {
             Column time = number(schema.apply(rule.columns().get(0)));
             return when(functions.abs(time).lt(Double.POSITIVE_INFINITY), time);
         }
-        if (rule.notFeatures().containsAll(rule.columns())) {
+        boolean isStated = rule.notFeatures().containsAll(rule.columns());
+        if (isStated || rule.by() == SplitBy.ENTITY) {
             Column name = name(schema.apply(rule.columns().get(0)));
-            return when(name.isNotNull(), uniform(xxhash64(name)));
+            Column named = when(name.isNotNull(), uniform(xxhash64(name)));
+            // Nobody has promised that a found id is complete, so a row without it stands for itself.
+            List<String> all = Stream.of(schema.fields())
+                    .filter(field -> isNumber(field.dataType()) || field.dataType() instanceof StringType)
+                    .map(StructField::name)
+                    .sorted()
+                    .toList();
+            return isStated ? named : named.otherwise(uniform(xxhash64(values(schema, all))));
         }
         Column hash = xxhash64(values(schema, rule.columns()));
         if (rule.numbered()) {

@@ -5,6 +5,7 @@ import static org.apache.spark.sql.functions.col;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -38,6 +39,7 @@ public final class SplitFitter {
     private final boolean isBound;
     private Optional<String> notInherited = Optional.empty();
     private boolean presumesDistinctRows;
+    private Supplier<Optional<String>> entities = Optional::empty;
 
     /**
      * @param indices the columns that are only the index of a data frame
@@ -49,6 +51,20 @@ public final class SplitFitter {
         this.columns = SplitColumns.of(table, indices, configuration);
         this.earlier = precedent.split();
         this.isBound = precedent.isBinding() && earlier.isPresent();
+    }
+
+    /** Lets the fitter hold out whole ids if their rows share these labels, unless the user has said which rows to hold out. */
+    public void findEntities(List<String> labels, boolean hasClasses) {
+        boolean isOpen = !columns.isStated()
+                && columns.notFeatures().isEmpty()
+                && configuration.value(Keys.DATA_SPLIT_COLUMN).isEmpty()
+                && configuration.value(Keys.DATA_TEST_PATH).isEmpty()
+                && configuration.value(Keys.DATA_TEST_FRACTION) + configuration.value(Keys.DATA_VALIDATION_FRACTION)
+                        > 0;
+        if (isOpen && !isBasic()) {
+            SplitRule random = SplitRule.of(SplitBy.RANDOM, columns.positioning(), List.of(), 0, 0);
+            entities = () -> EntitySearch.in(table, random, labels, hasClasses);
+        }
     }
 
     /** Returns the columns that no pattern in {@code data.features} selects. */
@@ -78,9 +94,12 @@ public final class SplitFitter {
             return bound(earlier.orElseThrow());
         }
         Optional<SplitRule> inherited = earlier.filter(rule -> canInherit(rule, canHash));
-        SplitBy by = inherited.map(SplitRule::by).orElse(columns.by());
-        List<String> names =
-                inherited.map(SplitRule::columns).orElse(by == SplitBy.FEATURES ? hashed : columns.positioning());
+        Optional<String> entity = inherited.isPresent() ? Optional.empty() : entities.get();
+        SplitBy by = inherited.map(SplitRule::by).orElse(entity.isPresent() ? SplitBy.ENTITY : columns.by());
+        List<String> names = inherited
+                .map(SplitRule::columns)
+                .or(() -> entity.map(List::of))
+                .orElse(by == SplitBy.FEATURES ? hashed : columns.positioning());
         TableSplit open = split(SplitRule.of(by, names, notFeatures(), 0, 0));
         if (by == SplitBy.NONE) {
             return open;

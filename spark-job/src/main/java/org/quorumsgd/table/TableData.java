@@ -95,6 +95,10 @@ public final class TableData {
         return new TableData(configuration, source, preprocessing, null, ChangedColumns.NONE, recorded.isPresent());
     }
 
+    public TableSource source() {
+        return source;
+    }
+
     public TablePlan plan() {
         return source.plan();
     }

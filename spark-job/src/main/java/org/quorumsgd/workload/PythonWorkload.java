@@ -81,7 +81,8 @@ record PythonWorkload(
 
     /** Counts the table's rows and tries the model, each once for all runs of a command. */
     static PythonWorkload prepare(
-            Configuration given, org.apache.hadoop.conf.Configuration hadoop, Optional<RecordedTable> recorded) {
+            Configuration given, org.apache.hadoop.conf.Configuration hadoop, Optional<RecordedTable> begun) {
+        Optional<RecordedTable> recorded = begun.filter(RecordedTable::exist);
         PythonCode code = PythonCode.read(given, hadoop);
         Optional<EarlierRun> from = EarlierRun.of(given, hadoop);
         Optional<SavedRun> earlier = from.map(EarlierRun::run);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
@@ -15,11 +16,13 @@ import org.quorumsgd.config.GroupVariant;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.config.TableSize;
 import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.ColumnTreatments;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.init.LabelCopies;
 import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.learning.MonotoneNetwork;
 import org.quorumsgd.learning.Network;
@@ -62,12 +65,15 @@ record TableWorkload(
 
     /** Looks at the table, once for all runs of a command, in the Spark application that is there, or in one for the look alone. */
     static TableWorkload prepare(
-            Configuration configuration,
-            org.apache.hadoop.conf.Configuration hadoop,
-            Optional<RecordedTable> recorded) {
+            Configuration configuration, org.apache.hadoop.conf.Configuration hadoop, Optional<RecordedTable> begun) {
+        Optional<RecordedTable> recorded = begun.filter(RecordedTable::exist);
+        boolean hasRareIds =
+                begun.filter(run -> run.quirks().contains(Quirk.RARE_IDS)).isPresent();
         Precedent precedent = recorded.map(RecordedTable::own)
-                .or(() -> EarlierRun.of(configuration, hadoop).map(EarlierRun::precedent))
-                .orElse(Precedent.NONE);
+                .orElseGet(() -> EarlierRun.of(configuration, hadoop)
+                        .map(EarlierRun::precedent)
+                        .orElse(Precedent.NONE)
+                        .with(hasRareIds ? Set.of(Quirk.RARE_IDS) : Set.of()));
         List<String> fitted =
                 recorded.stream().map(files -> files.sha256(Preprocessing.FILE)).toList();
         TableData look = LOOKS.get(
@@ -75,6 +81,9 @@ record TableWorkload(
                 List.of(TablePlan.of(configuration), precedent, fitted),
                 keys -> TableSession.with(session -> TableData.open(
                         session, configuration, precedent, recorded.flatMap(RecordedTable::preparation))));
+        if (recorded.isEmpty() && !hasRareIds) {
+            LabelCopies.refuse(look.source());
+        }
         TableWorkload planned = of(configuration, look, hadoop);
         return recorded.map(planned::begun).orElse(planned);
     }

@@ -94,7 +94,8 @@ final class InterruptionIT {
 
     private void interruptSimulations(String signal, String master) throws IOException {
         Path configuration = Files.writeString(
-                directory.resolve("long.conf"), "simulation { steps = 200000, simulations = 20000, gains = [0, 1], measure-every-steps = 10000 }");
+                directory.resolve("long.conf"),
+                "simulation { steps = 200000, simulations = 20000, gains = [0, 1], measure-every-steps = 10000 }");
         RunFiles run = new RunFiles(directory.resolve("run"));
         try (JobProcess job = JobProcess.start(directory, command("simulate", configuration, master))) {
             job.await("progress", () -> job.out().stream().anyMatch(line -> line.contains(" parts done after ")));

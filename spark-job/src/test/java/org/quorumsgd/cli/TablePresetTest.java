@@ -60,7 +60,7 @@ final class TablePresetTest {
                 "weekends | SELECT date_add(date'2020-01-06', int(id)) day, id % 7 > 4 y FROM range(1500)"
             })
     void itLearnsFromEachKindOfColumnAndScoresAsItWasTested(String id, String query) throws IOException {
-        InProcess train = train(id, query, SMALL + "epochs = 8");
+        InProcess train = train(id, query, SMALL + "epochs = 8, data.split-by = random");
         assertThat(train.exitCode()).as("%s", train).isZero();
         assertThat(summary(id).testError()).isLessThan(0.05);
         assertThat(InProcess.run("score", directory.resolve(id).toString()).out())

@@ -50,7 +50,7 @@ final class ColumnsAndLabelsTest {
                     array(id % 2, id / 100) scores, if(id % 2 = 0, 'no', 'yes') churn
                 from range(0, 120, 1, 1)""").cache();
         model = classifier()
-                .setFeaturesCols("*", "!id")
+                .setFeaturesCols("*", "!id", "plan")
                 .setLabelCol("churn")
                 .option("data.class-weights", "balanced")
                 .option("output.dir", directory.resolve("runs").toString())
@@ -156,7 +156,7 @@ final class ColumnsAndLabelsTest {
     @Test
     void aWarmStartContinuesFromAModel() {
         QuorumClassifier still = classifier()
-                .setFeaturesCols("*", "!id")
+                .setFeaturesCols("*", "!id", "plan")
                 .setLabelCol("churn")
                 .option("rounds", 1)
                 .option("learning-rate.initial", 1e-9)

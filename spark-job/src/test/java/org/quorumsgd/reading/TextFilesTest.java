@@ -196,6 +196,10 @@ final class TextFilesTest {
         assertThat(rows("oil.csv", companies + "Total,0.2,0.25\n", utf8)).hasSize(4);
         assertThat(rows("sum and mean.csv", companies + "Total,1.4,0.2\n", utf8))
                 .hasSize(3);
+        assertThat(rows("twice.csv", companies + "Total,1.4,0.6\nGrand Total,1.4,0.6\n", utf8))
+                .hasSize(3);
+        assertThat(rows("means.csv", "shop,a,b,c\n" + "x,1,2,3\n".repeat(5) + "Total,5,2,3\n", utf8))
+                .hasSize(5);
         assertThatThrownBy(() -> rows("filtered.csv", companies + "Total,14,6\n", utf8))
                 .hasMessageStartingWith("Invalid last row: Total, 14, 6");
     }

@@ -79,7 +79,7 @@ final class ChangingTableTest {
                 .orElseThrow();
     }
 
-    /** Each user has one row a day, so a row of day d has at most d earlier ones. The label is the day. */
+    /** Each user has one row a day, so a row of day d has at most d earlier ones, of which it needs five. The label is the day. */
     @ParameterizedTest
     @ValueSource(strings = {"time", "random", "none"})
     void withATimeColumnOnlyEarlierRowsCount(String split) {
@@ -100,7 +100,7 @@ final class ChangingTableTest {
         assertThat(labels).hasSizeGreaterThan(100);
         for (int row = 0; row < labels.length; row++) {
             double day = Math.rint(table.preprocessing().task().labels().get(0).unscaled(labels[row]));
-            float ofAllEarlier = Transform.softClip(Math.log1p(day) - 2, 2);
+            float ofAllEarlier = Transform.softClip((day < 5 ? 0 : Math.log1p(day)) - 2, 2);
             assertThat(batch.dense()[2 * row])
                     .isBetween(split.equals("random") ? -1 : ofAllEarlier - 1e-3f, ofAllEarlier + 1e-3f);
             if (!split.equals("random")) {
@@ -135,9 +135,10 @@ final class ChangingTableTest {
     void otherIdsKeepTheirStatisticsAndAGainThatMayNotLastIsNamed(String user, String label, @Nullable String warning) {
         TablePartitioner.Dealt dealt = deal(scan(
                 "SELECT concat('u', n) user, sin(id) x, date_add('2025-01-01', int(id / 100)) day, %s y FROM (SELECT id, %s n FROM range(6000))"
-                        .formatted(label, user)));
+                        .formatted(label, user),
+                "data.split-by=random"));
 
-        assertThat(statistics(dealt).keys()).hasSizeGreaterThan(400);
+        assertThat(statistics(dealt).keys()).hasSizeGreaterThan(350);
         if (warning == null) {
             assertThat(dealt.warnings()).isEmpty();
         } else {
@@ -214,7 +215,7 @@ final class ChangingTableTest {
     @ParameterizedTest
     @CsvSource({"table, 20", "table, 200", "mlp, 20"})
     void aValueThatHasLeftTheTableLeavesTheModel(String preset, int people) {
-        String query = "SELECT concat('person', id % " + people + ", '@') email, sin(id) y FROM range(2000)";
+        String query = "SELECT concat('person', id % " + people + ", '@') email, sin(id) y FROM range(4000)";
         Preprocessing before =
                 deal(scan(query, "model.preset=" + preset)).table().preprocessing();
         TableData tonight = scan(query + " WHERE id % " + people + " != 7", "model.preset=" + preset)

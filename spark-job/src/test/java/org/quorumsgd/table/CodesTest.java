@@ -107,7 +107,7 @@ final class CodesTest {
                 .repartition(3);
 
         assertThat(plain.derived())
-                .anyMatch(each -> each instanceof LabelStatistics statistics && statistics.keys().length > 800);
+                .anyMatch(each -> each instanceof LabelStatistics statistics && statistics.keys().length > 350);
         assertThat(deal(scan(changed)).preprocessing().toJson()).isEqualTo(plain.toJson());
     }
 
@@ -115,8 +115,8 @@ final class CodesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "SELECT id % 2000 user, pmod(hash(id), 2) y, 'train' part FROM range(6000)",
-                "SELECT a.id % 2000 user, a.id x, pmod(hash(a.id), 2) y, 'train' part FROM range(6000) a, range(2)"
+                "SELECT id % 2000 user, pmod(hash(id), 2) y, 'train' part FROM range(14000)",
+                "SELECT a.id % 2000 user, a.id x, pmod(hash(a.id), 2) y, 'train' part FROM range(14000) a, range(2)"
             })
     void aTrainingRowLearnsNothingOfItsOwnLabel(String query) {
         DealtTable dealt =
@@ -133,7 +133,7 @@ final class CodesTest {
                                         .toArray(),
                                 IntStream.range(0, labels.length)
                                         .mapToDouble(row ->
-                                                batch.dense()[(row + 1) * batch.dense().length / labels.length - 1])
+                                                batch.dense()[(row + 1) * (batch.dense().length / labels.length) - 1])
                                         .toArray()))
                 .isBetween(-0.06, 0.06);
     }
@@ -232,7 +232,7 @@ final class CodesTest {
         for (double unseen : new double[] {19999.9, 20100, Double.NaN}) {
             assertThat(fitted.layout().record(new double[] {unseen})).endsWith(0, 0);
         }
-        Preprocessing warm = deal(scan(erratic.filter("hour(moment) < 3"), "data.validation-fraction=0")
+        Preprocessing warm = deal(scan(erratic.filter("hour(moment) < 5"), "data.validation-fraction=0")
                         .continuing(fitted))
                 .preprocessing();
         assertThat(warm.layout().record(new double[] {20099.9})).containsSequence(99, 3.434f);

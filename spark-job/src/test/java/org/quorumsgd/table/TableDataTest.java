@@ -354,7 +354,7 @@ final class TableDataTest {
             TableData data = TableData.open(
                     session,
                     configuration(
-                            "model.preset = table, agents = 1, data { table = ids, features = [a, b, x], test-fraction = 0, validation-fraction = 1e-12 }"));
+                            "model.preset = table, agents = 1, data { table = ids, features = [a, b, x], split-by = random, test-fraction = 0, validation-fraction = 1e-12 }"));
             TablePartitioner.Dealt dealt = data.deal(
                     session,
                     HadoopFiles.ofClassPath(),

@@ -90,7 +90,9 @@ public record TableLayout(
             names.add("");
         }
         IntPredicate isTotal = index -> {
-            if (!isSummary(TOTAL, tail, index)) {
+            // New data may have a row that is all missing, and each row is expected to get a prediction.
+            if (!isSummary(TOTAL, tail, index)
+                    || (!known.isEmpty() && tail.get(index).stream().noneMatch(TableLayout::isNumber))) {
                 return false;
             }
             try (Stream<List<String>> data = all.get()) {
@@ -98,7 +100,11 @@ public record TableLayout(
                         tail.get(index),
                         data.skip(at)
                                 .takeWhile(row -> !row.equals(tail.get(index)))
-                                .filter(row -> !(isNamed && row.equals(first))));
+                                .filter(row -> !(isNamed && row.equals(first)))
+                                .filter(row -> row.stream()
+                                        .filter(text -> !text.isEmpty())
+                                        .limit(1)
+                                        .noneMatch(TOTAL.asMatchPredicate())));
             }
         };
         for (int last = tail.size() - 1; last > 1 && !tail.get(last).equals(first); last--) {

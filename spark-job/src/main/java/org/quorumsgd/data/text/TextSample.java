@@ -6,6 +6,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.commons.lang3.ArrayUtils;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.Path;
@@ -32,13 +33,15 @@ public record TextSample(Charset encoding, String head, String tail, boolean isW
      * Reads the sample. A compressed file is read to its end.
      *
      * @param named the encoding that the user has named, if any
-     * @param otherwise the encoding of a file that is not in Unicode
+     * @param hint the encoding of a file whose start does not show that it is in Unicode
      */
-    public static TextSample of(HadoopFiles hadoop, Path file, Optional<Charset> named, Charset otherwise)
+    public static TextSample of(HadoopFiles hadoop, Path file, Optional<Charset> named, Optional<Charset> hint)
             throws IOException {
         try (InputStream in = hadoop.decompressed(file)) {
             byte[] start = in.readNBytes(START_BYTES);
-            Charset encoding = named.orElseGet(() -> encoding(start, otherwise));
+            Charset encoding = named.or(() ->
+                            hint.filter(any -> IntStream.range(0, start.length).allMatch(i -> start[i] > 0)))
+                    .orElseGet(() -> encoding(start, hint.orElse(WINDOWS)));
             int length = lengthOfHead(start);
             String text = SavedText.of(Arrays.copyOf(start, length), encoding);
             if (length == start.length) {

@@ -45,12 +45,16 @@ final class Totals {
 
         /** A spreadsheet sums the values before it rounds them. */
         boolean isSum() {
-            return Math.abs(total - sum) <= 0.005 * Math.abs(sum) + 1e-4 * magnitudes;
+            return magnitudes > 0 && Math.abs(total - sum) <= 0.005 * Math.abs(sum) + 1e-4 * magnitudes;
+        }
+
+        boolean isFar() {
+            return largest > 0 && Math.abs(total) > FAR * largest;
         }
     }
 
     /**
-     * Returns whether at least half of a row's numbers are the sums of their columns. The others may be means or shares.
+     * Returns whether a row's numbers are the sums of their columns: at least half of them, or one that is no ordinary value. The others may be means.
      *
      * @throws InvalidInputException if they are neither that nor like the rows above
      */
@@ -65,14 +69,11 @@ final class Totals {
             }
         }
         above.forEach(each -> columns.forEach(column -> column.add(each)));
-        long numbers = cells(columns.stream());
-        if (2 * cells(columns.stream().filter(Column::isSum)) >= numbers) {
+        if (2 * cells(columns.stream().filter(Column::isSum)) >= cells(columns.stream())
+                || columns.stream().anyMatch(column -> column.isSum() && column.isFar())) {
             return true;
         }
-        if (2
-                        * cells(columns.stream()
-                                .filter(column -> column.largest > 0 && Math.abs(column.total) > FAR * column.largest))
-                > numbers) {
+        if (columns.stream().anyMatch(Column::isFar)) {
             throw InvalidInputException.of(
                     "Invalid last row: " + PlainLine.of(String.join(", ", row))
                             + " (expected the sums of the rows above it, or values like theirs; remove the row, or move it up if it is data)");

@@ -41,9 +41,35 @@ record CategoryFitter(SelectedColumns selected, StatisticsPass.Result statistics
 
     Map<String, Long> frequent(Slot slot) {
         Map<String, Long> counts = new TreeMap<>(counts(slot));
-        long fewest = Vocabularies.fewestRows(statistics.scan());
+        long fewest = fewestRows(slot, counts);
         counts.values().removeIf(rows -> rows < fewest);
         return counts;
+    }
+
+    /** Returns the rows that a value needs to be a category. */
+    private long fewestRows(Slot slot, Map<String, Long> counts) {
+        boolean mayBeIds = counts.size() > Vocabularies.FEW_CATEGORIES
+                || !statistics.scan().column(slot.feature()).isComplete();
+        return Math.max(
+                Vocabularies.fewestRows(statistics.scan()),
+                mayBeIds ? Vocabularies.fewestStoredRows(statistics.scan()) : 0);
+    }
+
+    /** Returns an id without the values that have only been counted, which are its last. */
+    Column stored(Column column, Slot slot) {
+        if (!(column.transform() instanceof Transform.Lookup lookup)
+                || !column.isCategory()
+                || column.categories().size() == lookup.size()) {
+            return column;
+        }
+        SortedMap<String, Long> counts = counts(slot);
+        long fewest = Vocabularies.fewestStoredRows(statistics.scan());
+        int size = lookup.size();
+        while (size < column.categories().size()
+                && counts.getOrDefault(column.categories().get(size), 0L) >= fewest) {
+            size++;
+        }
+        return Column.ofCategories(column.name(), column.categories().subList(0, size), column.pooledShare(), lookup);
     }
 
     private static long rowsFrom(SortedMap<String, Long> counts, long fewest) {
@@ -57,7 +83,7 @@ record CategoryFitter(SelectedColumns selected, StatisticsPass.Result statistics
         SortedMap<String, Long> counts = counts(slot);
         long rows = statistics.scan().count(Part.TRAINING);
         long present = statistics.scan().column(slot.feature()).present(slot.element());
-        long rare = Vocabularies.fewestRows(statistics.scan());
+        long rare = fewestRows(slot, counts);
         Optional<Column> before = earlier.named(name).filter(column -> column.transform() instanceof Transform.Lookup);
         Transform.Lookup was = before.map(column -> (Transform.Lookup) column.transform())
                 .orElse(new Transform.Lookup(0, false, false, false));
@@ -67,7 +93,9 @@ record CategoryFitter(SelectedColumns selected, StatisticsPass.Result statistics
                 : rule().isId(slot, statistics.vocabularies().histogram(slot));
         long fewest = isId ? IdRule.MANY_ROWS : rare;
         Set<String> categories = new LinkedHashSet<>(known.subList(0, was.size()));
-        categories.retainAll(counts.keySet());
+        long fewestKept =
+                counts.size() > Vocabularies.FEW_CATEGORIES ? Vocabularies.fewestStoredRows(statistics.scan()) : 1;
+        categories.removeIf(category -> counts.getOrDefault(category, 0L) < fewestKept);
         counts.forEach((category, count) -> {
             if (count >= fewest) {
                 categories.add(category);

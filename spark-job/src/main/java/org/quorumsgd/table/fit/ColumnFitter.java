@@ -189,6 +189,22 @@ public final class ColumnFitter {
         }
     }
 
+    /** Returns a fitted preprocessing as a model stores it, without the ids that have few rows. */
+    public static Preprocessing stored(Preprocessing fitted, TableSource source) {
+        CategoryFitter ids = new CategoryFitter(source.columns(), source.statistics(), EarlierColumns.NONE);
+        return fitted.with(IntStream.range(0, fitted.columns().size())
+                        .mapToObj(i -> ids.stored(fitted.columns().get(i), new Slot(i, 0)))
+                        .toList())
+                .withDerived(fitted.derived().stream()
+                        .map(each -> each instanceof Code code
+                                ? Code.of(
+                                        ids.stored(code.column(), new Slot(code.source(), code.element())),
+                                        code.source(),
+                                        code.element())
+                                : each)
+                        .toList());
+    }
+
     private Column category(String name, Slot slot, int index) {
         CategoryFitter.Fitted fitted = categories.fit(name, slot);
         categorical.put(slot, index);

@@ -155,7 +155,8 @@ final class IdLeaks {
 
     private Optional<String> doubt(Slot slot, Optional<Findings> id) {
         String name = name(slot);
-        if (id.filter(Findings::labelIsConstant).isPresent()) {
+        if (id.filter(Findings::labelIsConstant).isPresent()
+                && !source.split().rule().columns().equals(List.of(name))) {
             return Optional.of("Rows with the same " + name
                     + " have nearly the same label; the validation and test figures are too good for"
                     + " new values, unless you set " + Keys.DATA_ENTITY_COLUMN.name() + " = " + name);

@@ -22,6 +22,7 @@ import org.quorumsgd.features.LabelMatch;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.predict.Population;
 import org.quorumsgd.run.Part;
+import org.quorumsgd.table.fit.ColumnFitter;
 import org.quorumsgd.table.fit.RecordHeader;
 import org.quorumsgd.table.fit.StandardColumns;
 import org.quorumsgd.table.fit.TableTask;
@@ -91,6 +92,7 @@ public record TablePartitioner(
                 binned && header.timed()
                         ? Folds.byTime(detection, source.scan().lastTime(), header)
                         : Folds.random(detection),
+                Map.of(),
                 Map.of());
         try (TableDealer dealer = dealer(session, preprocessing, task().classWeights())) {
             JavaRDD<InternalRow> shuffled = dealer.shuffled(source.rows(session), agents * piecesPerAgent(agents));
@@ -98,6 +100,7 @@ public record TablePartitioner(
             encoding = isComplete
                     ? encoding.refitted(sums, source.scan())
                     : encoding.fitted(binned ? lasting(sums, header, warnings) : sums, source.scan());
+            encoding = isComplete ? encoding : encoding.storing(ColumnFitter.stored(encoding.preprocessing(), source));
             Broadcast<TargetEncoding> sent =
                     JavaSparkContext.fromSparkContext(session.sparkContext()).broadcast(encoding.withoutCategories());
             try {
@@ -123,7 +126,7 @@ public record TablePartitioner(
                 directory,
                 isComplete
                         ? preprocessing
-                        : scaled(labels, moments, warnings)
+                        : ColumnFitter.stored(scaled(labels, moments, warnings), source)
                                 .withDerived(encoding.preprocessing().derived()),
                 header,
                 task().isWeighted(),

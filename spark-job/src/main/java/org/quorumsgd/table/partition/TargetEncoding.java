@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.features.Cell;
+import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Day;
 import org.quorumsgd.features.Derived;
 import org.quorumsgd.features.ExactOffset;
@@ -38,6 +39,7 @@ import scala.Tuple2;
  *
  * @param classWeights by which the records' weights have been multiplied
  * @param sums by the index of their derived column; empty until {@link #fitted}
+ * @param storedIds the number of categories that the model keeps, by the index of each column that loses some
  */
 @DefaultSerializer(JavaSerializer.class) // Kryo cannot read unmodifiable lists
 record TargetEncoding(
@@ -46,7 +48,8 @@ record TargetEncoding(
         LabelTargets targets,
         List<Double> classWeights,
         Folds folding,
-        Map<Integer, Sums> sums)
+        Map<Integer, Sums> sums,
+        Map<Integer, Integer> storedIds)
         implements Serializable {
 
     /** So many of the folds get no statistics of their day or time. From them the network learns to predict days that it has not seen. */
@@ -84,7 +87,7 @@ record TargetEncoding(
             return Map.of();
         }
         TargetEncoding light = new TargetEncoding(
-                preprocessing.withoutVocabularies(), header, targets, classWeights, folding, Map.of());
+                preprocessing.withoutVocabularies(), header, targets, classWeights, folding, Map.of(), Map.of());
         Map<Long, Integer> most = IntStream.of(columns())
                 .boxed()
                 .collect(Collectors.toMap(
@@ -106,19 +109,33 @@ record TargetEncoding(
             Sums own = new Sums(
                     found.merged(Folds.BITS),
                     folding.hidden(found),
-                    Vocabularies.fewestRowsOfAnId(scan),
+                    Vocabularies.fewestStoredRows(scan),
                     isOfCells(column(i)) ? PRIOR_ROWS_OF_A_CELL : LabelTargets.PRIOR_ROWS);
             all.put(i, own);
             derived.set(i, table(column(i), own));
         }
-        return new TargetEncoding(preprocessing.withDerived(derived), header, targets, classWeights, folding, all);
+        return new TargetEncoding(
+                preprocessing.withDerived(derived), header, targets, classWeights, folding, all, Map.of());
+    }
+
+    /** Returns the encoding whose records have only the ids of a preprocessing that has lost its rare ones. */
+    TargetEncoding storing(Preprocessing stored) {
+        List<Column> counted = preprocessing.allColumns();
+        List<Column> kept = stored.allColumns();
+        Map<Integer, Integer> sizes = IntStream.range(0, kept.size())
+                .filter(i -> kept.get(i).categories().size()
+                        < counted.get(i).categories().size())
+                .boxed()
+                .collect(Collectors.toMap(i -> i, i -> kept.get(i).categories().size()));
+        return new TargetEncoding(stored, header, targets, classWeights, folding, sums, sizes);
     }
 
     /** Does the same for a preprocessing that has its statistics, and keeps them. */
     TargetEncoding refitted(Map<Long, LongSums> found, TableScan scan) {
         Map<Long, LongSums> kept = new HashMap<>(found);
         kept.keySet().removeIf(index -> column(index.intValue()).keys().length == 0);
-        return new TargetEncoding(preprocessing, header, targets, classWeights, folding, fitted(kept, scan).sums);
+        return new TargetEncoding(
+                preprocessing, header, targets, classWeights, folding, fitted(kept, scan).sums, Map.of());
     }
 
     /** Returns the same without the texts of categories, which {@link #records} does not need. */
@@ -126,7 +143,7 @@ record TargetEncoding(
         Preprocessing bare = preprocessing.withoutVocabularies();
         List<Derived> derived = new ArrayList<>(bare.derived());
         IntStream.of(columns()).forEach(i -> derived.set(i, column(i)));
-        return new TargetEncoding(bare.withDerived(derived), header, targets, classWeights, folding, sums);
+        return new TargetEncoding(bare.withDerived(derived), header, targets, classWeights, folding, sums, storedIds);
     }
 
     private int mostValues(LabelStatistics of) {
@@ -207,6 +224,7 @@ record TargetEncoding(
     private LabelStatistics table(LabelStatistics inherited, Sums of) {
         LongSums own = of.ofValues;
         long[] keys = IntStream.range(0, own.size())
+                .filter(entry -> own.sum(entry, 0) >= of.fewestRows)
                 .mapToLong(own::key)
                 .limit(mostValues(inherited))
                 .sorted()
@@ -248,6 +266,10 @@ record TargetEncoding(
         return row -> {
             float[] record = RecordCoder.floats(row.getBinary(TableDealer.RECORD));
             int fold = folds.applyAsInt(row, record);
+            storedIds.forEach((column, size) -> {
+                int at = layout.begin(column, record, header.length());
+                record[at] = record[at] >= size ? Column.UNSEEN : record[at];
+            });
             sums.forEach((i, of) -> {
                 long key = column(i).key(layout, record, header.length());
                 int at = layout.begin(preprocessing.columns().size() + i, record, header.length());

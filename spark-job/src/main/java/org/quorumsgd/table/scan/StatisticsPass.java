@@ -32,7 +32,13 @@ import org.quorumsgd.task.Link;
  * @param hashesTime whether the time column is no feature, and so missing from the hash of a row
  */
 public record StatisticsPass(
-        SelectedColumns columns, Link link, LabelRange range, RowHash hash, RowSplit split, boolean hashesTime)
+        SelectedColumns columns,
+        Link link,
+        LabelRange range,
+        RowHash hash,
+        RowSplit split,
+        boolean hashesTime,
+        boolean keepsRareIds)
         implements Serializable {
     static final int BLOCK_BYTES = 1 << 20;
 
@@ -56,6 +62,7 @@ public record StatisticsPass(
                         (sum, each) -> each instanceof TableScan part ? sum.plus(part) : sum,
                         TableScan::plus,
                         MergeTree.depth(found));
+                scan.keepRareIds(keepsRareIds);
                 SampleColumns sample = scan.sample().byColumn(columns, scan);
                 LabelTargets targets = LabelTargets.of(link, columns, scan, sample);
                 CodeDetection detection = new CodeDetection(

@@ -52,6 +52,7 @@ public final class TableScan implements Serializable {
     private long sourceChecksum;
     private double lastTime = -Float.MAX_VALUE;
     private String unknownSplit = "";
+    private boolean keepsRareIds;
 
     /** @param uncounted takes the texts that there is no room to count, with the index of their column */
     TableScan(SelectedColumns selected, ObjIntConsumer<UTF8String> uncounted) {
@@ -102,7 +103,7 @@ public final class TableScan implements Serializable {
             double time = row.getDouble(Role.TIME.place());
             lastTime = time > lastTime && time < Float.MAX_VALUE ? time : lastTime;
         }
-        if (training && selected.binned() && sample.wants(rowHash)) {
+        if (training && sample.wants(rowHash)) {
             sample.add(
                     rowHash,
                     row,
@@ -262,7 +263,21 @@ public final class TableScan implements Serializable {
 
     /** Returns the texts of a column in the training rows, as far as they were counted. */
     public List<String> categories(int feature) {
-        return List.copyOf(columns[feature].counts().keySet());
+        Map<String, Long> counts = columns[feature].counts();
+        long fewest =
+                keepsRareIds || counts.size() <= Vocabularies.FEW_CATEGORIES ? 1 : Vocabularies.fewestStoredRows(this);
+        return counts.entrySet().stream()
+                .filter(each -> each.getValue() >= fewest)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    void keepRareIds(boolean keeps) {
+        keepsRareIds = keeps;
+    }
+
+    boolean keepsRareIds() {
+        return keepsRareIds;
     }
 
     /** Returns whether there are more than twice as many training rows as different ones, as in a table of a few categories. */

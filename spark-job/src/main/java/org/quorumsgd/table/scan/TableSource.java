@@ -13,6 +13,7 @@ import org.apache.spark.sql.functions;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.config.Quirk;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.random.Purpose;
@@ -61,7 +62,8 @@ public record TableSource(
      */
     public static TableSource scan(
             SparkSession session, TablePlan given, Precedent precedent, Optional<Preprocessing> fitted) {
-        TablePlan plan = fitted.map(own -> given.with(own.task())).orElse(given);
+        TablePlan begun = precedent.quirks().contains(Quirk.RARE_IDS) ? given.withRareIds() : given;
+        TablePlan plan = fitted.map(own -> begun.with(own.task())).orElse(begun);
         TableSource source = asPlanned(session, plan, precedent, fitted);
         return source.orderingDate()
                 .map(date -> asPlanned(session, plan.withTime(date), precedent, fitted)
@@ -94,6 +96,10 @@ public record TableSource(
         TableOpener reader = new TableOpener(plan.source(), precedent);
         Dataset<Row> table = reader.open(session);
         SplitFitter fitter = new SplitFitter(table, reader.indices(session), plan.source(), precedent);
+        if (!plan.keepsRareIds()) { // Such a run has split its rows at random, and may have been killed before it
+            // recorded that.
+            fitter.findEntities(plan.roles().labels(), plan.target().loss().isOfClasses());
+        }
         SelectedColumns named = fitted.map(own -> SelectedColumns.of(table.schema(), plan, own))
                 .orElseGet(() -> SelectedColumns.of(table.schema(), plan, fitter.notFeatures()));
         return scan(session, plan, reader, table, fitter, ofPreset(named, table, reader.openTest(session), plan))
@@ -186,7 +192,8 @@ public record TableSource(
                 hash,
                 new RowSplit(split.rule()),
                 columns.features().stream()
-                        .noneMatch(feature -> feature.name().equals(plan.roles().time())));
+                        .noneMatch(feature -> feature.name().equals(plan.roles().time())),
+                plan.keepsRareIds());
     }
 
     private TableSource again(Dataset<Row> others, RowHash by, List<String> without) {
@@ -257,6 +264,12 @@ public record TableSource(
     public List<String> notes() {
         List<String> notes = new ArrayList<>(reader.notes());
         notes.addAll(guesses);
+        if (split.rule().by() == SplitBy.ENTITY && plan.roles().entity().isEmpty()) {
+            notes.add(
+                    "Rows with the same " + PlainLine.of(split.rule().columns().get(0))
+                            + " are held out together, because they could give each other's label away. The figures are those of new values; "
+                            + Keys.DATA_SPLIT_BY.name() + " = random gives those of known ones");
+        }
         notes.addAll(
                 split.warningsFor(scan().count(Part.TRAINING), scan().count(Part.VALIDATION), scan().count(Part.TEST)));
         if (hash.numbered() && hash.features().size() < columns.features().size()) {

@@ -29,6 +29,11 @@ public record Vocabularies(
     /** Only the most frequent so many categories of a column get an index. */
     static final int MOST_CATEGORIES = 1 << 22;
 
+    /** The values of a column that has more may be ids. */
+    public static final int FEW_CATEGORIES = 30;
+
+    private static final int FEWEST_STORED_ROWS = 5;
+
     /**
      * Collects the values that will get weights or statistics.
      *
@@ -97,7 +102,12 @@ public record Vocabularies(
         return counts;
     }
 
-    /** Target encoding learns even from one row, which is worth its room in a table that is small enough to count all texts. */
+    /** A model must not name a person with fewer rows, or tell their labels. */
+    public static long fewestStoredRows(TableScan scan) {
+        return Math.max(scan.keepsRareIds() ? 1 : FEWEST_STORED_ROWS, fewestRowsOfAnId(scan));
+    }
+
+    /** Ids with so many rows are counted. The tests for leaks need the rare ones, although they are not stored. */
     public static long fewestRowsOfAnId(TableScan scan) {
         return scan.count(Part.TRAINING) <= ColumnScan.MOST_COUNTED ? 1 : fewestRows(scan);
     }

@@ -26,6 +26,7 @@ import org.quorumsgd.task.Task;
  * @param constraints those of {@code data.monotone-constraints}
  * @param binned whether the table preset preprocesses the columns
  * @param findsTime whether a date in which the test rows follow all others becomes the time column
+ * @param keepsRareIds whether the run has begun with {@link org.quorumsgd.config.Quirk#RARE_IDS}
  */
 public record TablePlan(
         Configuration source,
@@ -38,7 +39,8 @@ public record TablePlan(
         boolean standardizes,
 
         int backgroundRows,
-        boolean findsTime) {
+        boolean findsTime,
+        boolean keepsRareIds) {
     /**
      * What is predicted.
      *
@@ -85,22 +87,27 @@ public record TablePlan(
                                         Keys.DATA_ENTITY_COLUMN,
                                         Keys.DATA_ID_COLUMN,
                                         Keys.DATA_SPLIT_BY)
-                                .allMatch(key -> run.value(key).equals(key.defaultValue())));
+                                .allMatch(key -> run.value(key).equals(key.defaultValue())),
+                false);
     }
 
     /** Returns this plan with a time column. */
     public TablePlan withTime(String column) {
-        return with(source.withTimeColumn(column), roles.withTime(column), false);
+        return with(source.withTimeColumn(column), roles.withTime(column), false, keepsRareIds);
     }
 
     /** Returns the plan of a run that has fitted this task. */
     public TablePlan with(Task fitted) {
-        return with(source, roles.with(fitted), findsTime);
+        return with(source, roles.with(fitted), findsTime, keepsRareIds);
     }
 
-    private TablePlan with(Configuration keys, Roles others, boolean finds) {
+    public TablePlan withRareIds() {
+        return with(source, roles, findsTime, true);
+    }
+
+    private TablePlan with(Configuration keys, Roles others, boolean finds, boolean keeps) {
         return new TablePlan(
-                keys, others, target, features, kinds, constraints, binned, standardizes, backgroundRows, finds);
+                keys, others, target, features, kinds, constraints, binned, standardizes, backgroundRows, finds, keeps);
     }
 
     private static Target target(Configuration run) {

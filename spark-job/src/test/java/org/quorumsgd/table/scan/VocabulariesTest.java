@@ -31,7 +31,7 @@ final class VocabulariesTest {
         SparkSession session = LocalSession.open();
         try {
             session.sql(
-                            "SELECT abs(hash(id)) % 8 y, concat('a', id % 60000) a, concat('b', id % 100) b, id % 60000 code, sin(id) x FROM range(0, 181000, 1, 3)")
+                            "SELECT abs(hash(id)) % 8 y, concat('a', id % 60000) a, concat('b', id % 100) b, id % 60000 code, sin(id) x FROM range(0, 301000, 1, 3)")
                     .createOrReplaceTempView("ids");
             Configuration configuration = ConfigurationLoader.fromText("""
                     model.preset = table, agents = 2
@@ -56,7 +56,7 @@ final class VocabulariesTest {
                     .isTrue();
             assertThat(id.categories()).hasSizeGreaterThan(38_000).contains("a0", "a500", "a999");
             assertThat(id.pooledShare())
-                    .isEqualTo(3.0 * (60_000 - id.categories().size()) / 181_000);
+                    .isEqualTo(5.0 * (60_000 - id.categories().size()) / 301_000);
             assertThat(model.derived())
                     .filteredOn(each ->
                             each instanceof LabelStatistics && each.sources().size() == 1)

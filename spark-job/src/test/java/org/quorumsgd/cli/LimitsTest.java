@@ -2,24 +2,31 @@ package org.quorumsgd.cli;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
+import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
+import javax.imageio.ImageIO;
+import org.apache.commons.lang3.StringUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.data.text.LongLines;
+import org.quorumsgd.data.text.CsvDialect;
+import org.quorumsgd.data.text.ReaderOptions;
 
-/** Past a limit of the manual's table, a command prints one line and writes nothing. */
+/** Both sides of each limit in the manual's table, within the 2 GiB of a test's heap. Past one, a command prints one line and writes nothing. */
 @Tag("slow")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class LimitsTest {
     @TempDir
     private Path directory;
@@ -32,6 +39,16 @@ final class LimitsTest {
         return "--out=" + directory.resolve("runs");
     }
 
+    private InProcess check(String configuration) throws IOException {
+        return InProcess.run(
+                "check",
+                Files.writeString(directory.resolve("run.conf"), configuration).toString());
+    }
+
+    private static void assertAccepted(InProcess command) {
+        assertThat(command.exitCode()).as("%s", command.err()).isZero();
+    }
+
     private void assertRefused(InProcess command, String... parts) {
         assertThat(command.exitCode()).as("%s", command).isEqualTo(2);
         assertThat(command.err()).singleElement().asString().contains(parts);
@@ -39,17 +56,17 @@ final class LimitsTest {
     }
 
     private Path withALineOf(int bytes) throws IOException {
-        String rows = "a,1\nb,0\n".repeat(20_000);
-        return Files.writeString(directory.resolve("rows.csv"), "x,y\n" + rows + "c".repeat(bytes - 2) + ",1\n" + rows);
+        String rows = "1,a,1\n2,b,0\n".repeat(100);
+        return Files.writeString(
+                directory.resolve("rows.csv"), "z,x,y\n" + rows + "3," + "c".repeat(bytes - 4) + ",1\n" + rows);
     }
 
     @Test
     void aLineHasAtMost32MiB() throws IOException {
-        String longest = withALineOf(32 << 20).toString();
-        assertThatCode(() -> LongLines.refuse(HadoopFiles.ofClassPath(), new org.apache.hadoop.fs.Path(longest)))
-                .doesNotThrowAnyException();
+        assertAccepted(check("data { format = table, label-column = y, features = [z], path = \"%s\" }"
+                .formatted(withALineOf(32 << 20))));
 
-        assertRefused(train(withALineOf((32 << 20) + 1)), "rows.csv", "from byte 160,005 on", "32 MiB");
+        assertRefused(train(withALineOf((32 << 20) + 1)), "rows.csv", "from byte 1,207 on", "32 MiB");
     }
 
     @Test
@@ -58,7 +75,7 @@ final class LimitsTest {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
             Files.copy(withALineOf((32 << 20) + 1), out);
         }
-        assertRefused(train(packed), "rows.csv.gz", "from byte 160,005 on");
+        assertRefused(train(packed), "rows.csv.gz", "from byte 1,207 on");
 
         String text = "{\"x\":\"a\",\"y\":1}\n{\"y\":0}\n{\"x\":\"" + "a".repeat(32 << 20) + "\",\"y\":0}\n";
         assertRefused(train(Files.writeString(directory.resolve("rows.jsonl"), text)), "rows.jsonl", "32 MiB");
@@ -70,6 +87,90 @@ final class LimitsTest {
         Path file = Files.writeString(directory.resolve("genes.csv"), row + "y\n" + row + "1\n");
 
         assertRefused(train(file), "genes.csv", "at most 20,480 columns");
+    }
+
+    /** Spark takes minutes to plan a job on so many columns, so the widest row is only split. */
+    @Test
+    void theWidestRowIsSplit() {
+        CsvDialect commas = new CsvDialect("UTF-8", ",", CsvDialect.QUOTE, false);
+
+        assertThat(commas.rows("1,".repeat(20_479) + "1\n", new ReaderOptions(Map.of()))
+                        .get(0))
+                .hasSize(20_480);
+    }
+
+    private InProcess withAPictureOf(int width) throws IOException {
+        for (int i = 0; i < 20; i++) {
+            BufferedImage image =
+                    new BufferedImage(i == 1 ? width : 8, i == 1 ? 10_000 : 8, BufferedImage.TYPE_BYTE_BINARY);
+            Path folder = Files.createDirectories(directory.resolve("pictures/class" + i % 2));
+            ImageIO.write(image, "png", folder.resolve(i + ".png").toFile());
+        }
+        return InProcess.run(
+                "train",
+                Files.writeString(
+                                directory.resolve("run.conf"),
+                                "agents = 1, epochs = 1, batch-size = 4, data { path = \"%s\", height = 8, width = 8, channels = 1 }"
+                                        .formatted(directory.resolve("pictures")))
+                        .toString(),
+                out());
+    }
+
+    @Test
+    void aPictureHasAtMost200MillionPixels() throws IOException {
+        assertRefused(withAPictureOf(20_001), "1.png", "20001");
+        assertAccepted(withAPictureOf(20_000));
+    }
+
+    @Test
+    void aPythonModelHasMinibatchesOfAtMostAMillionRows() throws IOException {
+        assertRefused(
+                check("model.python = \"m.py:parts\", data.path = rows.csv, batch-size = 1048577"),
+                "at most 1048576 rows");
+    }
+
+    private InProcess simulate(String settings) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("one.conf"),
+                "agents = 1, simulation { simulations = 1, steps = 1, gains = [0] }\n" + settings);
+        return InProcess.run("simulate", file.toString(), out());
+    }
+
+    private InProcess formula(String text) throws IOException {
+        return simulate("simulation { loss = expression, expression = \"" + text + "\" }");
+    }
+
+    @Test
+    void aFormulaHasAtMost10000CharactersAnd200Levels() throws IOException {
+        assertRefused(formula(StringUtils.rightPad("x" + "+x".repeat(90), 10_000) + "x"), "at most 10000 characters");
+        assertRefused(formula("sin(".repeat(201) + "x" + ")".repeat(201)), "at most 200 levels");
+
+        assertAccepted(formula("x" + "+x".repeat(90) + " ".repeat(9_817) + "+x"));
+        assertAccepted(formula("sin(".repeat(199) + "x" + ")".repeat(199)));
+    }
+
+    @Test
+    void aSimulationHasAtMost16MillionNumbers() throws IOException {
+        String settings =
+                "problem = simulation, simulation { loss = quadratic, dimension = 4096, simulations = 1, gains = [0] }, agents = ";
+        assertRefused(simulate(settings + 4097), "at most 16777216 numbers");
+        assertAccepted(check(settings + 4096));
+    }
+
+    @Test
+    void aConfigurationHasAtMost32MiB() throws IOException {
+        String longest = StringUtils.rightPad("problem = quadratic #", 32 << 20, 'x');
+        assertRefused(check(longest + "x"), "at most 32 MiB");
+        assertAccepted(check(longest));
+    }
+
+    @Test
+    void aBatchHasAtMost10000Runs() throws IOException {
+        IntFunction<String> seeds = count -> IntStream.range(0, count)
+                .mapToObj(String::valueOf)
+                .collect(joining(",", "problem = quadratic, batch.grid.seed = [", "]"));
+        assertRefused(check(seeds.apply(10_001)), "000");
+        assertAccepted(check(seeds.apply(10_000)));
     }
 
     private Path nested(int levels, String open, String close) throws IOException {

@@ -400,7 +400,7 @@ class Model:
 
     def _spelled(self, data: pd.DataFrame) -> pd.DataFrame:
         """Returns the rows with the model's names for the columns that differ from them only in their letter case."""
-        wanted = {each.struct or each.name for each in self._columns}
+        wanted = {name for each in self._columns for name in (each.struct, each.name) if name}
         missing = {name.lower(): name for name in sorted(wanted) if name not in data}
         others = {each: missing.get(str(each).lower()) for each in data.columns if each not in wanted}
         names = {each: name for each, name in others.items() if name}

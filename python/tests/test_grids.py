@@ -21,7 +21,7 @@ def cells(model):
 
 
 def test_a_fine_pattern_is_learnt_served_explained_and_kept(spark):
-    model = QuorumRegressor(epochs=10, pred_contrib_col="why", **SMALL).fit(places(spark, 1, 15_000))
+    model = QuorumRegressor(epochs=10, pred_contrib_col="why", **SMALL).fit(places(spark, 1, 40_000))
     odd = spark.sql("VALUES (null, 0d, 0d), (array(0d, 1e30), -119.5, 0), (array(0d, 40.5), double('nan'), 0)")
     scored = model.transform(places(spark, 2, 200).union(odd)).toPandas()
     assert (scored.prediction - scored.label)[:200].std() < 0.5 * scored.label.std()
@@ -29,6 +29,6 @@ def test_a_fine_pattern_is_learnt_served_explained_and_kept(spark):
     east, constant, north, _ = np.abs([each.toArray() for each in scored.why]).mean(0)
     assert constant < 0.01 < 0.2 < min(east, north)
 
-    warm = QuorumRegressor(epochs=2, initial_model=model, **SMALL).fit(places(spark, 3, 40_000))
+    warm = QuorumRegressor(epochs=2, initial_model=model, **SMALL).fit(places(spark, 3, 100_000))
     assert cells(warm) == cells(model) != []
     assert (warm.predict(scored).prediction - scored.label)[:200].std() < 0.5 * scored.label.std()

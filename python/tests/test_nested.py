@@ -80,7 +80,7 @@ def test_pandas_and_mlflow_agree_with_spark(spark, model, tmp_path, monkeypatch)
 def test_a_warm_start_keeps_the_weights_of_known_ids(spark, model, rows):
     later = spark.sql(ROWS.format(tags=5))
     estimator = QuorumRegressor(features_col=FEATURES, initial_model=model, learning_rate=1e-9, **SMALL | {"epochs": 1})
-    warm = estimator.fit(later)
+    warm = estimator.setParams(selection_metric="mae").fit(later)  # That keeps the level.
     assert "t4" in json.loads(warm.run_file("preparation.json"))["columns"][2]["categories"]
     np.testing.assert_allclose(predictions(warm, later), predictions(model, later), atol=0.02)
 

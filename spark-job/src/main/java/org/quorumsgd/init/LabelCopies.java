@@ -10,6 +10,7 @@ import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.run.Part;
 import org.quorumsgd.table.column.Feature;
 import org.quorumsgd.table.column.NumberKind;
 import org.quorumsgd.table.column.TextKind;
@@ -21,6 +22,7 @@ import org.quorumsgd.values.ColumnType;
 /** Refuses the label in other words where only a pattern has made it a feature. A model of it would look perfect and be useless. */
 public final class LabelCopies {
     private static final int SEARCHED_ROWS = 10_000;
+    private static final int MOST_COPIES = 5;
 
     private LabelCopies() {}
 
@@ -32,12 +34,20 @@ public final class LabelCopies {
         }
         SampleColumns sample = source.statistics().detection().sample();
         boolean hasClasses = source.plan().target().loss().isOfClasses();
+        // The sample has equal rows once, and a table of a few categories has too few different ones to show anything.
+        long copies = hasClasses
+                ? Math.max(
+                        1,
+                        Math.min(
+                                MOST_COPIES,
+                                source.scan().count(Part.TRAINING) / Math.max(1, sample.labels().length) / MOST_COPIES))
+                : 1;
         Problems problems = new Problems();
         for (int i = 0; i < source.columns().labels().size(); i++) {
             int index = i;
             String name = source.columns().labels().get(i);
-            SampledColumn label =
-                    column(name, !hasClasses, Arrays.stream(sample.labels()).mapToDouble(row -> row[index]));
+            SampledColumn label = column(
+                    name, !hasClasses, copies, Arrays.stream(sample.labels()).mapToDouble(row -> row[index]));
             IntStream.range(0, features.size())
                     .parallel()
                     .filter(feature -> isSearched(features.get(feature), source))
@@ -45,6 +55,7 @@ public final class LabelCopies {
                             column(
                                     features.get(feature).name(),
                                     features.get(feature).kind() instanceof NumberKind,
+                                    copies,
                                     DoubleStream.of(sample.of(new Slot(feature, 0)))),
                             label))
                     .mapToObj(feature -> PlainLine.of(features.get(feature).name()))
@@ -63,11 +74,12 @@ public final class LabelCopies {
                 && source.plan().features().stream().noneMatch(pattern -> TableOpener.names(pattern, feature.name()));
     }
 
-    private static SampledColumn column(String name, boolean isNumber, DoubleStream values) {
+    private static SampledColumn column(String name, boolean isNumber, long copies, DoubleStream values) {
         return SampledColumn.of(
                 name,
                 isNumber ? ColumnType.NUMBER : ColumnType.TEXT,
-                values.limit(SEARCHED_ROWS)
+                values.flatMap(value -> DoubleStream.generate(() -> value).limit(copies))
+                        .limit(SEARCHED_ROWS)
                         .<@Nullable Object>mapToObj(value -> Double.isNaN(value) ? null : value)
                         .toList());
     }

@@ -135,20 +135,24 @@ public final class Leaks {
                 .toList();
         List<@Nullable Object> labels = new ArrayList<>();
         order.forEach(row -> labels.add(label.values().get(row)));
+        long classes = new HashSet<>(labels).size();
+        boolean isFine = 3 * classes > labels.size();
         long rises = 0;
         long falls = 0;
         for (int i = 1; i < labels.size(); i++) {
+            if (isFine && x[order.get(i)] == x[order.get(i - 1)]) {
+                continue; // Rounding has merged two neighbours.
+            }
             int change = labels.get(i) instanceof Double now && labels.get(i - 1) instanceof Double before
                     ? Double.compare(now, before)
                     : String.valueOf(labels.get(i)).compareTo(String.valueOf(labels.get(i - 1)));
             rises += change > 0 ? 1 : 0;
             falls += change < 0 ? 1 : 0;
         }
-        long classes = new HashSet<>(labels).size();
         long surplus = label.type() == ColumnType.TEXT ? rises + falls - (classes - 1) : Math.min(rises, falls);
         return 2 * order.size() > x.length
                 && isRare(surplus, minority(labels) - (label.type() == ColumnType.TEXT ? classes : 0))
-                && classes <= feature.distinct();
+                && (isFine ? 0.8 : 1) * classes <= feature.distinct();
     }
 
     private static List<Leak> pairs(SampledColumn label, List<SampledColumn> columns) {

@@ -35,10 +35,14 @@ final class EstimatorFit {
         this.estimator = estimator;
         this.classes = classes;
         this.columns = FitColumns.of(estimator, rows.schema());
-        if (text(Keys.OUTPUT_DIR).isPresent()
+        boolean isLogged =
+                !System.getenv().getOrDefault("MLFLOW_TRACKING_URI", "").isBlank()
+                        && !Boolean.FALSE.equals(estimator.getOrDefault(estimator.getParam(Keys.OUTPUT_MLFLOW.name())));
+        if ((isLogged || text(Keys.OUTPUT_DIR).isPresent())
                 && estimator instanceof HasThresholds own
                 && own.isSet(own.thresholds())) {
-            throw StageThresholds.refusal(Arrays.toString(own.getThresholds()) + " with " + Keys.OUTPUT_DIR.name());
+            throw StageThresholds.refusal(Arrays.toString(own.getThresholds()) + " with "
+                    + (isLogged ? Keys.OUTPUT_MLFLOW : Keys.OUTPUT_DIR).name());
         }
         this.fit = new Fit(rows.sparkSession(), Fit.newId(estimator.uid()), text(Keys.OUTPUT_DIR), false);
         this.view = fit.id.replaceAll("\\W", "_");

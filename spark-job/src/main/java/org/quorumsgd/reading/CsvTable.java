@@ -81,6 +81,7 @@ final class CsvTable {
                 request.knownNames(),
                 request.trained().map(TableReading::separator).orElse(""),
                 request.followsTraining(),
+                request.isScored(),
                 request.basic());
         List<CsvFile> found = files.inspect(request.session(), inspector).stream()
                 .flatMap(Arrays::stream)
@@ -118,6 +119,7 @@ final class CsvTable {
             Set<String> known,
             String trainedSeparator,
             boolean followsTraining,
+            boolean isScored,
             boolean basic)
             implements SourceFiles.Inspection<CsvFile[]> {
         @Override
@@ -168,7 +170,7 @@ final class CsvTable {
             TableLayout layout = basic
                     ? TableLayout.plain(head.get(0), Optional.ofNullable(header))
                     : new RowNames(dialect, sample.head(), options)
-                            .in(TableLayout.of(head, tail, all, Optional.ofNullable(header), known), head);
+                            .in(TableLayout.of(head, tail, all, Optional.ofNullable(header), known, isScored), head);
             return new CsvFile[] {
                 new CsvFile(file.toString(), dialect, layout, !basic && RowNames.isShort(layout, head))
             };

@@ -60,7 +60,7 @@ final class JsonTable {
         // In the new rows of an earlier model, only the fields that were trained as text stay as they are.
         boolean keepsTexts = request.quirks().contains(Quirk.RAW_NESTED_VALUES);
         boolean isPlain = request.basic() || (keepsTexts && !request.isScored()) || isStated;
-        if (isGeoJson || isDecoded || !isPlain) {
+        if (isGeoJson || isDecoded || !isPlain || hasLines) { // This also limits the depth.
             JsonShapes shapes = TaskErrors.unwrapped(() -> texts.apply(session)
                     .select(col("value"), functions.input_file_name())
                     .javaRDD()
@@ -73,7 +73,8 @@ final class JsonTable {
                 notes.add(
                         "A file is not in UTF-8 and is read as windows-1252; the option encoding names another encoding");
             }
-            if (shapes.decide("", request.trained(), keepsTexts, notes) || isGeoJson || isDecoded) {
+            boolean isOwn = isGeoJson || isDecoded;
+            if (((isOwn || !isPlain) && shapes.decide("", request.trained(), keepsTexts, notes)) || isOwn) {
                 return rewritten(request, files, texts, options, shapes, notes);
             }
             return asWritten(request, files, options, notes);

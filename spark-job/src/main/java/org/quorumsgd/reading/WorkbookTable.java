@@ -45,7 +45,8 @@ final class WorkbookTable {
                     rows.subList(rows.size() - inspected, rows.size()),
                     rows::stream,
                     request.header(),
-                    request.knownNames());
+                    request.knownNames(),
+                    request.isScored());
             layout.notes().forEach(note -> notes.add(name + ": " + note));
             first = first == null ? layout : first;
             if (!Set.copyOf(layout.names()).equals(Set.copyOf(first.names()))) {

@@ -10,6 +10,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.PeriodRule;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.config.Setting;
@@ -187,18 +188,25 @@ final class FinalTraining {
         return plan(DeliveredModel.FINAL, keys);
     }
 
-    /** States an id that the split has found, which stays a feature if it is one. */
+    /** States an id that the split has found. Without a split its values would give the labels away, so it stays a feature only as a number. */
     private List<Setting> ofEntity(String id, SavedRun validated) {
-        Stream<String> feature = Stream.ofNullable(validated.preparation())
-                .flatMap(preparation -> preparation.columns().stream())
-                .map(Column::name)
-                .filter(id::equals);
+        List<Column> columns = Objects.requireNonNull(validated.preparation()).columns();
+        List<String> features = new ArrayList<>(configuration.value(Keys.DATA_FEATURES));
+        List<String> kinds = new ArrayList<>(configuration.value(Keys.DATA_COLUMN_KINDS));
+        for (Column column :
+                columns.stream().filter(each -> each.name().equals(id)).toList()) {
+            boolean isNumber =
+                    column.kind() == Column.Kind.NUMBER && configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE;
+            features.add(column.isCategory() && columns.size() > 1 ? "!" + id : id);
+            kinds.removeIf(entry -> entry.startsWith(id + "=") && columns.size() > 1);
+            if (isNumber && columns.size() > 1) {
+                kinds.add(id + "=number");
+            }
+        }
         return List.of(
                 Setting.of(Keys.DATA_ENTITY_COLUMN, Optional.of(id)),
-                Setting.of(
-                        Keys.DATA_FEATURES,
-                        Stream.concat(configuration.value(Keys.DATA_FEATURES).stream(), feature)
-                                .toList()));
+                Setting.of(Keys.DATA_FEATURES, features),
+                Setting.of(Keys.DATA_COLUMN_KINDS, kinds));
     }
 
     private static DeliveredModel delivered(RunDirectory run) throws IOException {

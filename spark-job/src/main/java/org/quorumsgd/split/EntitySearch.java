@@ -38,6 +38,9 @@ final class EntitySearch {
     /** Within ids, one in so many of these may differ. */
     private static final int DIFFERENCES_OF_AN_EXCEPTION = 10;
 
+    /** The same for a number, which may be a measurement that predicts the label well. */
+    private static final int DIFFERENCES_AMONG_NUMBERS = 50;
+
     /** With fewer ids for each class, whole classes would be held out. */
     private static final int IDS_OF_A_CLASS = 5;
 
@@ -84,7 +87,8 @@ final class EntitySearch {
                     : parts.treeReduce(EntitySearch::merged, MergeTree.depth(parts));
         });
         return IntStream.range(0, found.size())
-                .filter(i -> found.get(i).shareLabels(hasClasses))
+                .filter(i -> found.get(i)
+                        .shareLabels(hasClasses, isText[i] ? DIFFERENCES_OF_AN_EXCEPTION : DIFFERENCES_AMONG_NUMBERS))
                 .boxed()
                 .min(Comparator.comparingDouble(i -> -found.get(i).meanRows()))
                 .map(i -> fields.get(i).name());
@@ -183,11 +187,23 @@ final class EntitySearch {
             return sampled.values().stream().mapToLong(id -> id.rows).average().orElse(0);
         }
 
-        /** Copies of one row show nothing, and ids that repeat must hold a tenth of the rows. */
-        boolean shareLabels(boolean hasClasses) {
-            List<Id> ids = sampled.values().stream()
-                    .filter(id -> id.lowest < id.highest)
+        /** Copies of one row show nothing, unless most rows are copies, which the split would otherwise spread. */
+        boolean shareLabels(boolean hasClasses, int differences) {
+            List<Id> copied = sampled.values().stream()
+                    .filter(id -> id.rows > 1 && id.lowest == id.highest)
                     .toList();
+            return shareLabels(
+                            sampled.values().stream()
+                                    .filter(id -> id.lowest < id.highest)
+                                    .toList(),
+                            0.1,
+                            hasClasses,
+                            differences)
+                    || shareLabels(copied, 0.5, hasClasses, differences);
+        }
+
+        /** @param share of all rows that these ids must hold */
+        private boolean shareLabels(List<Id> ids, double share, boolean hasClasses, int differences) {
             long within = ids.stream().filter(id -> id.first != id.last).count();
             long between = IntStream.range(1, ids.size())
                     .filter(i -> ids.get(i - 1).first != ids.get(i).last)
@@ -195,9 +211,9 @@ final class EntitySearch {
             long classes = hasClasses
                     ? ids.stream().mapToLong(id -> id.first).distinct().count()
                     : 1;
-            return between >= Math.max(FEWEST_DIFFERENCES, DIFFERENCES_OF_AN_EXCEPTION * within)
+            return between >= Math.max(FEWEST_DIFFERENCES, differences * within)
                     && ids.size() >= IDS_OF_A_CLASS * classes
-                    && 10.0 * ids.stream().mapToLong(id -> id.rows).sum() * filled
+                    && ids.stream().mapToLong(id -> id.rows).sum() / share * filled
                             >= meanRows() * sampled.size() * (filled + gaps);
         }
     }

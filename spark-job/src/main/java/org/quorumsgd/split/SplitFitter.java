@@ -100,7 +100,11 @@ public final class SplitFitter {
                 .map(SplitRule::columns)
                 .or(() -> entity.map(List::of))
                 .orElse(by == SplitBy.FEATURES ? hashed : columns.positioning());
-        TableSplit open = split(SplitRule.of(by, names, notFeatures(), 0, 0));
+        // An id among these counts as stated.
+        List<String> notFeatures = notFeatures().stream()
+                .filter(name -> !entity.equals(Optional.of(name)))
+                .toList();
+        TableSplit open = split(SplitRule.of(by, names, notFeatures, 0, 0));
         if (by == SplitBy.NONE) {
             return open;
         }
@@ -116,7 +120,7 @@ public final class SplitFitter {
             test = noMoreThan(inherited.get().testFraction(), test);
             validation = noMoreThan(inherited.get().validationFraction(), validation);
         }
-        SplitRule asked = SplitRule.of(by, names, notFeatures(), test, validation);
+        SplitRule asked = SplitRule.of(by, names, notFeatures, test, validation);
         if (by == SplitBy.FEATURES || test + validation == 0) {
             return split(asked);
         }

@@ -102,7 +102,7 @@ final class LimitsTest {
     private InProcess withAPictureOf(int width) throws IOException {
         for (int i = 0; i < 20; i++) {
             BufferedImage image =
-                    new BufferedImage(i == 1 ? width : 8, i == 1 ? 10_000 : 8, BufferedImage.TYPE_BYTE_BINARY);
+                    new BufferedImage(i == 1 ? width : 8, i == 1 ? 10_000 : 8, BufferedImage.TYPE_BYTE_GRAY);
             Path folder = Files.createDirectories(directory.resolve("pictures/class" + i % 2));
             ImageIO.write(image, "png", folder.resolve(i + ".png").toFile());
         }
@@ -189,6 +189,10 @@ final class LimitsTest {
         String[] both = brackets.split(" ", -1);
         assertRefused(train(nested(33, both[0], both[1])), "rows.json", "at most 32 levels");
         assertRefused(train(nested(900, both[0], both[1])), "rows.json", "at most 32 levels");
+
+        assertRefused(
+                InProcess.run("init", nested(900, both[0], both[1]).toString(), "--label=y", "--option=encoding=UTF-8"),
+                "at most 32 levels");
 
         InProcess deepest = train(nested(32, both[0], both[1]));
         assertThat(deepest.exitCode()).as("%s", deepest).isZero();

@@ -67,7 +67,7 @@ final class ScriptRunTest {
         for (int row = 0; row < 400; row++) {
             csv.append(row % 20 + "," + row / 20 + "," + row % 2 + "\n");
         }
-        String table = DIGITS + "data { format = table, features = [other, token], path = \""
+        String table = DIGITS + "data { format = table, split-by = random, features = [other, token], path = \""
                 + Files.writeString(directory.resolve("ids.csv"), csv) + "\" }\n";
         String integers = table + script("return torch.embedding(self.weight, x[:, 1])", 20, 2);
 

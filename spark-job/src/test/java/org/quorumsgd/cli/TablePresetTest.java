@@ -55,7 +55,7 @@ final class TablePresetTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "categories | SELECT concat('zip', id % 1500) zip, sin(id) x, pmod(hash(id % 1500), 2) y FROM range(12000)",
+                "categories | SELECT concat('zip', id % 1500) zip, sin(id) x, pmod(hash(id % 1500), 2) y FROM range(24000)",
                 "words | SELECT concat('order ', id, if(id % 2 = 0, ' came late', ' was fine'), ' thanks') note, id % 2 y FROM range(1500)",
                 "weekends | SELECT date_add(date'2020-01-06', int(id)) day, id % 7 > 4 y FROM range(1500)"
             })

@@ -89,6 +89,34 @@ final class HonestFitTest {
     }
 
     @Test
+    void soTheyAreIfTheirRowsAreIdentical() throws IOException {
+        assertThat(validationError(classifier("*"), patients().drop("pulse"))).isGreaterThan(0.3);
+    }
+
+    @Test
+    void aFinalTrainingDoesNotLearnTheirIds() throws IOException {
+        QuorumClassificationModel model =
+                classifier("*").option("selection.refit", true).fit(patients());
+
+        assertThat(model.featureNames()).containsExactly("height", "pulse", "weight");
+    }
+
+    @Test
+    void aCopyOfTheLabelIsRefusedAmongFewCategoriesAndInARoundedUnit() {
+        Dataset<Row> states = spark.sql(
+                "SELECT concat('s', id % 2) state, id % 3 plan, concat('r', id div 6 % 4) region, id % 2 y FROM range(2400)");
+        Dataset<Row> prices = spark.sql(
+                "SELECT cos(id) age, round(0.9 * y, 2) dollars, y FROM (SELECT id, round(100 + 90 * sin(id), 2) y FROM range(900))");
+
+        assertThatThrownBy(() -> classifier("*").fit(states)).hasMessageStartingWith("Invalid feature state");
+        assertThatThrownBy(() -> new QuorumRegressor()
+                        .setFeaturesCols("*")
+                        .setLabelCol("y")
+                        .fit(prices))
+                .hasMessageStartingWith("Invalid feature dollars");
+    }
+
+    @Test
     void aStatedSplitStays() throws IOException {
         assertThat(validationError(classifier("*").option("data.split-by", "random"), patients()))
                 .isLessThan(0.1);

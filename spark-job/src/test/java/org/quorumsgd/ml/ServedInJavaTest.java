@@ -205,8 +205,8 @@ final class ServedInJavaTest {
                 .forEach((column, value) -> assertThatThrownBy(() -> model.predict(with(row, column, value)))
                         .isInstanceOf(InvalidInputException.class)
                         .hasMessageContaining("column " + column));
-        row.put("Item", row.remove("item"));
-        assertThatThrownBy(() -> model.predict(row)).hasMessageContainingAll("no column item", "it has Item");
+        row.put("items", row.remove("item"));
+        assertThatThrownBy(() -> model.predict(row)).hasMessageContainingAll("no column item", "it has items");
         assertThatThrownBy(() -> TableModel.load(directory)).hasMessageContaining("model.json");
     }
 }

@@ -200,6 +200,8 @@ final class TextFilesTest {
                 .hasSize(3);
         assertThat(rows("means.csv", "shop,a,b,c\n" + "x,1,2,3\n".repeat(5) + "Total,5,2,3\n", utf8))
                 .hasSize(5);
+        assertThat(rows("both.csv", companies + "Total,0.2,0.25\nGrand Total,1.6,0.85\n", utf8))
+                .hasSize(4);
         assertThatThrownBy(() -> rows("filtered.csv", companies + "Total,14,6\n", utf8))
                 .hasMessageStartingWith("Invalid last row: Total, 14, 6");
     }

@@ -140,7 +140,7 @@ final class CodesTest {
 
     @Test
     void aWarmStartForgetsTheStatisticsOfIdsThatHaveLeft() {
-        String query = "SELECT id %% 100 + %d user, id %% 100 y, 'train' part, id x FROM range(500)";
+        String query = "SELECT id %% 100 + %d user, id %% 100 y, 'train' part, id x FROM range(1000)";
         String[] keys = {"data.column-kinds=[\"user=id\"]", "data.validation-fraction=0"};
         Preprocessing first =
                 deal(scan(session.sql(query.formatted(500)), keys)).preprocessing();
@@ -149,8 +149,8 @@ final class CodesTest {
                 .preprocessing();
 
         float[] known = first.layout().record(new double[] {599, 0});
-        assertThat(known[3]).isEqualTo(1.792f); // ln(1 + 5 rows)
-        assertThat(known[4]).isBetween(0.85f, 0.86f); // half of 49.5 / 28.87
+        assertThat(known[3]).isEqualTo(2.398f); // ln(1 + 10 rows)
+        assertThat(known[4]).isBetween(1.14f, 1.15f); // two thirds of 49.5 / 28.87
         assertThat(second.layout().record(new double[] {599, 0})).endsWith(0, 0);
         assertThat(second.layout().record(new double[] {199, 0})).endsWith(known[3], known[4]);
         assertThat(second.layout().record(new double[] {7, 0})).endsWith(0, 0);

@@ -30,7 +30,7 @@ public final class CsvRows {
         int titles = TableLayout.headerRow(rows, TableLayout.usualWidth(rows), Set.of());
         List<String> first = rows.get(rows.subList(0, titles).stream().anyMatch(isData) ? 0 : titles);
         List<List<String>> skipped =
-                TableLayout.of(rows, rows, rows::stream, Optional.of(true), Set.of()).skipped().stream()
+                TableLayout.of(rows, rows, rows::stream, Optional.of(true), Set.of(), false).skipped().stream()
                         .filter(isData.negate())
                         .toList();
         return Stream.concat(

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -56,13 +57,15 @@ public record TableLayout(
      * @param all reads the rows from the first on, which only a row of totals needs
      * @param header whether there is a header, if that is known
      * @param known the names, in lower case, that the header is expected to have
+     * @param isScored whether a model will predict these rows
      */
     public static TableLayout of(
             List<List<String>> head,
             List<List<String>> tail,
             Supplier<Stream<List<String>>> all,
             Optional<Boolean> header,
-            Set<String> known) {
+            Set<String> known,
+            boolean isScored) {
         int width = usualWidth(head);
         int at = header.orElse(true) ? headerRow(head, width, known) : 0;
         List<String> first = head.get(at);
@@ -90,21 +93,19 @@ public record TableLayout(
             names.add("");
         }
         IntPredicate isTotal = index -> {
-            // New data may have a row that is all missing, and each row is expected to get a prediction.
-            if (!isSummary(TOTAL, tail, index)
-                    || (!known.isEmpty() && tail.get(index).stream().noneMatch(TableLayout::isNumber))) {
+            List<String> total = tail.get(index);
+            // A row to score may be all missing, and each is expected to get a prediction.
+            if (!isSummary(TOTAL, tail, index) || (isScored && total.stream().noneMatch(TableLayout::isNumber))) {
                 return false;
             }
+            List<String> numbers = total.stream().filter(TableLayout::isNumber).toList();
+            Predicate<List<String>> isAlike = row -> row.stream().anyMatch(TOTAL.asMatchPredicate())
+                    && row.stream().filter(TableLayout::isNumber).toList().equals(numbers);
             try (Stream<List<String>> data = all.get()) {
                 return Totals.areSums(
-                        tail.get(index),
-                        data.skip(at)
-                                .takeWhile(row -> !row.equals(tail.get(index)))
-                                .filter(row -> !(isNamed && row.equals(first)))
-                                .filter(row -> row.stream()
-                                        .filter(text -> !text.isEmpty())
-                                        .limit(1)
-                                        .noneMatch(TOTAL.asMatchPredicate())));
+                        total,
+                        data.skip(at).takeWhile(isAlike.negate()).filter(row -> !(isNamed && row.equals(first))),
+                        isScored);
             }
         };
         for (int last = tail.size() - 1; last > 1 && !tail.get(last).equals(first); last--) {

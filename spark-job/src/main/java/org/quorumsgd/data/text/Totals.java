@@ -56,9 +56,9 @@ final class Totals {
     /**
      * Returns whether a row's numbers are the sums of their columns: at least half of them, or one that is no ordinary value. The others may be means.
      *
-     * @throws InvalidInputException if they are neither that nor like the rows above
+     * @throws InvalidInputException if a row to learn from is neither that nor like the rows above
      */
-    static boolean areSums(List<String> row, Stream<List<String>> above) {
+    static boolean areSums(List<String> row, Stream<List<String>> above, boolean isScored) {
         List<Column> columns = new ArrayList<>();
         for (int i = 0; i < row.size(); i++) {
             for (Function<String, @Nullable Double> form : FORMS) {
@@ -73,7 +73,7 @@ final class Totals {
                 || columns.stream().anyMatch(column -> column.isSum() && column.isFar())) {
             return true;
         }
-        if (columns.stream().anyMatch(Column::isFar)) {
+        if (!isScored && columns.stream().anyMatch(Column::isFar)) {
             throw InvalidInputException.of(
                     "Invalid last row: " + PlainLine.of(String.join(", ", row))
                             + " (expected the sums of the rows above it, or values like theirs; remove the row, or move it up if it is data)");

@@ -104,7 +104,8 @@ public record EarlierColumns(List<Column> all, List<Derived> derived, boolean sa
             List<String> names = all.get(known.sources().get(source)).categories();
             for (int i = 0; i < keys.length; i++) {
                 int digit = (int) (known.keys()[i] / unit % LabelStatistics.BASE);
-                int renamed = digit == 0 ? 0 : digits.getOrDefault(names.get(digit - 1), -1);
+                int renamed =
+                        digit == 0 ? 0 : digit > names.size() ? -1 : digits.getOrDefault(names.get(digit - 1), -1);
                 keys[i] = renamed < 0 || keys[i] < 0 ? LabelStatistics.UNKNOWN : keys[i] + unit * renamed;
             }
         }

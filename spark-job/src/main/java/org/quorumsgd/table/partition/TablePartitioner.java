@@ -2,7 +2,6 @@ package org.quorumsgd.table.partition;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -142,15 +141,12 @@ public record TablePartitioner(
 
     /** Returns the sums of the columns whose label statistics will help on new rows. */
     private Map<Long, LongSums> lasting(Map<Long, LongSums> sums, RecordHeader header, List<String> warnings) {
-        if (!header.timed()) {
-            IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
-            warnings.addAll(leaks.warnings());
-            return leaks.kept();
+        if (header.timed()) {
+            return sums;
         }
-        // If no value recurs in a later period, training sees only zeros, and so must scoring.
-        Map<Long, LongSums> recurring = new HashMap<>(sums);
-        recurring.values().removeIf(ofPeriods -> ofPeriods.merged(Folds.BITS).size() == ofPeriods.size());
-        return recurring;
+        IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
+        warnings.addAll(leaks.warnings());
+        return leaks.kept();
     }
 
     /**

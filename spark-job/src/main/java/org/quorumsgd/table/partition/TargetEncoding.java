@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
@@ -105,7 +106,9 @@ record TargetEncoding(
         Map<Integer, Sums> all = new HashMap<>();
         List<Derived> derived = new ArrayList<>(preprocessing.derived());
         for (int i : columns()) {
-            LongSums found = kept.getOrDefault((long) i, new LongSums(2 + targets.count()));
+            LongSums found = Optional.ofNullable(kept.get((long) i))
+                    .filter(ofFolds -> isEverVisible(ofFolds, Vocabularies.fewestStoredRows(scan)))
+                    .orElseGet(() -> new LongSums(2 + targets.count()));
             Sums own = new Sums(
                     found.merged(Folds.BITS),
                     folding.hidden(found),
@@ -116,6 +119,17 @@ record TargetEncoding(
         }
         return new TargetEncoding(
                 preprocessing.withDerived(derived), header, targets, classWeights, folding, all, Map.of());
+    }
+
+    /** If no row may see enough others of its value, training sees only zeros, and so must scoring. */
+    private boolean isEverVisible(LongSums ofFolds, long fewestRows) {
+        LongSums values = ofFolds.merged(Folds.BITS);
+        LongSums hidden = folding.hidden(ofFolds);
+        return IntStream.range(0, ofFolds.size()).anyMatch(entry -> {
+            long value = ofFolds.key(entry) >> Folds.BITS;
+            int fold = (int) (ofFolds.key(entry) - (value << Folds.BITS));
+            return values.sum(values.find(value), 0) - hidden.sum(folding.find(hidden, value, fold), 0) >= fewestRows;
+        });
     }
 
     /** Returns the encoding whose records have only the ids of a preprocessing that has lost its rare ones. */

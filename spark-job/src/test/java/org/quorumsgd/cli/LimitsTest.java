@@ -133,7 +133,7 @@ final class LimitsTest {
         Path file = Files.writeString(
                 directory.resolve("one.conf"),
                 "agents = 1, simulation { simulations = 1, steps = 1, gains = [0] }\n" + settings);
-        return InProcess.run("simulate", file.toString(), out());
+        return InProcess.run("simulate", file.toString(), out(), "--run-id=of" + settings.length());
     }
 
     private InProcess formula(String text) throws IOException {

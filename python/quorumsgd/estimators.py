@@ -157,7 +157,7 @@ class _Estimator(KeyParams, Stage, JavaEstimator[M], HasWeightCol, HasValidation
             model = fitted._fit_remotely(dataset) if remote else fitted._fit_locally(dataset, warnings)
         warnings.complete(model)
         if logs:
-            tracking.log_fit(model.run_file)
+            tracking.log_fit(model)
         return model
 
     def _fit_locally(self, dataset: DataFrame, warnings: FitWarnings) -> M:

@@ -49,6 +49,9 @@ class _Model(Stage, JavaModel, RunResults):
         """Returns a file of the run directory, such as model.onnx, or None if the run has no such file."""
         return next((bytes(row["content"]) for row in self._describe("file:" + name).collect()), None)
 
+    def _mlflow_record(self) -> str:
+        return str(self._describe("mlflow").collect()[0][0])
+
     def run_files(self) -> dict[str, bytes]:
         """Returns all files of the run directory by their names."""
         return {name: bytes(content) for name, content in self._describe("files").collect()}

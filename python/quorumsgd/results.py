@@ -53,6 +53,10 @@ class RunResults(ABC):
     def run_file(self, name: str) -> bytes | None:
         """Returns a file of the run directory, or None if the run has no such file."""
 
+    @abstractmethod
+    def _mlflow_record(self) -> str:
+        """Returns the run's parameters, tags, metrics and artifacts for MLflow, as JSON."""
+
     def _required_file(self, name: str) -> bytes:
         content = self.run_file(name)
         if content is None:

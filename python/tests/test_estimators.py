@@ -402,3 +402,12 @@ def test_a_model_outlives_its_eviction_from_the_servers_memory(spark, model, row
 def test_an_empty_list_cannot_be_sent_to_the_server(points):
     with pytest.raises(InvalidInputError, match=r"^Invalid model_hidden: \[\]"):
         QuorumClassifier(model_hidden=[]).fit(points)
+
+
+@everywhere
+def test_a_model_gives_its_record_for_mlflow(model):
+    record = json.loads(model._mlflow_record())
+    assert (record["params"]["data.label-column"], record["artifacts"]["model/MLmodel"]) == ("churn", "MLmodel")
+    assert {each["key"]: each["value"] for each in record["metrics"]}["validation_loss"] == model.summary[
+        "validation_loss"
+    ]

@@ -203,7 +203,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         if resumptions and not fit.wasFinished():
             print(f"The run {manifest['run_id']} was resumed after round {resumptions[-1]['after_round']}.")
         if logs:
-            tracking.log_fit(fitted.run_file, is_repeated=fit.wasFinished())
+            tracking.log_fit(fitted, is_repeated=fit.wasFinished())
         fitted._resetUid(self.uid)
         return fitted.setParams(predictionCol=self._given("predictionCol"))
 

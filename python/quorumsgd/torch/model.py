@@ -59,6 +59,9 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
         content = self._run.file(name)
         return None if content is None else bytes(content)
 
+    def _mlflow_record(self) -> str:
+        return str(self._run.mlflowRecord())
+
     @property
     def metrics(self) -> dict[str, float]:
         """The loss, a classifier's error rate and your own metrics, on the validation rows and on any test rows."""

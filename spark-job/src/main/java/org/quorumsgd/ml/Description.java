@@ -1,5 +1,6 @@
 package org.quorumsgd.ml;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.ml.param.Param;
@@ -12,6 +13,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.compat.PlainParams;
+import org.quorumsgd.tracking.FitRecord;
 
 /**
  * The parameter through which Python learns about a model. Spark Connect calls only a fixed list of methods on a model, so its files,
@@ -32,11 +34,15 @@ final class Description {
                 .toArray(Param<?>[]::new);
     }
 
-    /** Returns the table that the parameter asks for, if it is set: {@code features}, {@code kinds}, {@code classes}, {@code positive}, {@code files} or {@code file:NAME}. */
+    /** Returns the table that the parameter asks for, if it is set: {@code features}, {@code kinds}, {@code classes}, {@code positive}, {@code mlflow}, {@code files} or {@code file:NAME}. */
     static Optional<Dataset<Row>> of(Params model, TrainedRun run, SparkSession session) {
         return KeyParams.text(model, PARAM).map(part -> switch (part) {
             case "features" ->
                 session.createDataset(run.featureNames(), Encoders.STRING()).toDF();
+            case "mlflow" ->
+                session.createDataset(
+                                List.of(FitRecord.json(run.files().keySet(), run.files()::get)), Encoders.STRING())
+                        .toDF();
             case "kinds" ->
                 session.createDataFrame(
                         run.columnKinds().entrySet().stream()

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -29,6 +30,10 @@ final class LargeFiles {
         }
         copies.put(name, copy);
         return true;
+    }
+
+    Set<String> names() {
+        return copies.keySet();
     }
 
     Optional<Path> find(String name) {

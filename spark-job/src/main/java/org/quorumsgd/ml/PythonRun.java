@@ -2,9 +2,11 @@ package org.quorumsgd.ml;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
@@ -16,6 +18,7 @@ import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.python.TrainedModule;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.score.PythonScoring;
+import org.quorumsgd.tracking.FitRecord;
 
 /** A finished run with {@code model.python} in memory, for the Python class {@code QuorumTorchModel}, for which alone it is public. */
 public final class PythonRun {
@@ -77,6 +80,13 @@ public final class PythonRun {
     /** Returns where a large file of the run lies on the driver's disk, or null for any other. */
     public @Nullable String localCopy(String name) {
         return large.find(name).map(Object::toString).orElse(null);
+    }
+
+    /** Returns what MLflow is told about the run, as JSON. */
+    public String mlflowRecord() {
+        Set<String> names = new HashSet<>(files.keySet());
+        names.addAll(large.names());
+        return FitRecord.json(names, this::file);
     }
 
     /** Appends the predictions with the default device and threads. */

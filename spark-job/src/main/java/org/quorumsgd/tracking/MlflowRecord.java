@@ -3,6 +3,7 @@ package org.quorumsgd.tracking;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -13,14 +14,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.files.FinalModelFiles;
-import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.report.ConfigurationText;
+import org.quorumsgd.report.Directory;
 import org.quorumsgd.run.Checksums;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.CurvesTable;
@@ -34,9 +36,10 @@ import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.run.TableReader;
 
-/** What MLflow is told about a run that has ended. The Python package's module {@code tracking} tells it the same. */
-record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
-    private static final String MANIFEST = "manifest.json";
+/** What MLflow is told about a run that has ended. The commands send it with {@link MlflowTracking}, and Python gets it from {@link FitRecord}. */
+record MlflowRecord(Directory directory, Manifest manifest) {
+    static final String MANIFEST = "manifest.json";
+    static final String FIRST_MANIFEST = DeliveredModel.FIRST + "/" + MANIFEST;
     private static final String SUMMARY = "summary.json";
     private static final int LONGEST_VALUE = 500;
     /** Rounds whose numbers are logged; of more every n-th, and all that were evaluated or probed. */
@@ -61,7 +64,7 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
     /** One value of a metric. The timestamp is in milliseconds since 1970, and the step is the round. */
     record Metric(String key, double value, long timestamp, long step) {}
 
-    static MlflowRecord of(HadoopDirectory directory) throws IOException {
+    static MlflowRecord of(Directory directory) throws IOException {
         return new MlflowRecord(directory, Manifest.fromJson(MANIFEST, bytes(directory, MANIFEST)));
     }
 
@@ -69,12 +72,15 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
         return !"false".equals(ConfigurationText.flat(manifest.configuration()).get(Keys.OUTPUT_MLFLOW.name()));
     }
 
-    /** Returns the keys that the result depends on. */
+    /** Returns the keys that the result depends on. A text has no quotes. */
     Map<String, String> params() {
         Map<String, String> params = new LinkedHashMap<>();
         ConfigurationText.flat(manifest.configuration()).forEach((key, value) -> {
             if (!WITHOUT_EFFECT.contains(key) && !value.equals("null")) {
-                params.put(key, value.substring(0, Math.min(LONGEST_VALUE, value.length())));
+                String text = value.startsWith("\"")
+                        ? ConfigFactory.parseString("text = " + value).getString("text")
+                        : value;
+                params.put(key, text.substring(0, Math.min(LONGEST_VALUE, text.length())));
             }
         });
         return params;
@@ -85,7 +91,7 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
         Map<String, String> tags = new LinkedHashMap<>();
         tags.put(DIRECTORY_TAG, directory.path());
         tags.put("quorum.configuration_sha256", manifest.configurationSha256());
-        if (FinalModelFiles.areDelivered(directory)) {
+        if (directory.has(FIRST_MANIFEST)) {
             tags.put("quorum.metrics_of", "the first model, before the final training on all rows");
         }
         if (directory.isInBatch()) {
@@ -182,14 +188,17 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
 
     private Map<String, Double> delivered(Summary summary) throws IOException {
         Map<String, Double> values = new LinkedHashMap<>();
-        DeliveredModel delivered = summary.delivered();
-        if (delivered != null && delivered.best()) {
-            summary.finalValues().forEach((column, value) -> {
-                if (METRICS.contains(column)) {
-                    values.put(column.name(), value);
-                }
-            });
-        }
+        BiConsumer<Column, @Nullable Double> put = (column, value) -> {
+            if (value != null) {
+                values.put(column.name(), value);
+            }
+        };
+        put.accept(RoundsTable.TRAIN_LOSS, summary.trainLoss());
+        put.accept(RoundsTable.VALIDATION_LOSS, summary.validationLoss());
+        put.accept(RoundsTable.VALIDATION_ERROR, summary.validationError());
+        put.accept(RoundsTable.TEST_LOSS, summary.testLoss());
+        put.accept(RoundsTable.TEST_ERROR, summary.testError());
+        put.accept(RoundsTable.IMAGES_PER_SECOND, summary.imagesPerSecond());
         if (directory.has(EvaluationReport.FILE)) {
             EvaluationReport report =
                     EvaluationReport.fromJson(EvaluationReport.FILE, bytes(directory, EvaluationReport.FILE));
@@ -274,7 +283,7 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
         return artifacts;
     }
 
-    static byte[] bytes(HadoopDirectory directory, String file) throws IOException {
+    static byte[] bytes(Directory directory, String file) throws IOException {
         try (InputStream in = directory.open(file)) {
             return in.readAllBytes();
         }

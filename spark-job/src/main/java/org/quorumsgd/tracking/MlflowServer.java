@@ -6,60 +6,27 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 
-/** The calls of MLflow's REST API 2.0 that log a run. A server that is busy or stumbles is asked again. */
+/** The calls of MLflow's REST API 2.0 that log a run. */
 final class MlflowServer {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Set<Integer> FOR_NOW = Set.of(429, 500, 502, 503, 504);
-    private static final int ATTEMPTS = 4;
-    private static final int SLOWEST_BYTES_PER_SECOND = 1_000_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Some servers answer the offer of HTTP/2 by dropping the body. */
-    private final HttpClient client = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(PATIENCE)
-            .build();
+    private final String uri;
+    private final MlflowHttp http;
 
-    private final String api;
-    private final @Nullable String authorization;
-    private final Duration pause;
-
-    /**
-     * Sends nothing yet.
-     *
-     * @param environment with MLFLOW_TRACKING_URI and, where the server wants them, a token or a name and a password
-     * @param pause before the second attempt; doubles with each
-     */
-    MlflowServer(Map<String, String> environment, Duration pause) {
-        this.pause = pause;
-        String uri = environment.getOrDefault("MLFLOW_TRACKING_URI", "");
-        this.api = uri.replaceAll("/+$", "") + "/api/2.0/";
-        String token = environment.get("MLFLOW_TRACKING_TOKEN");
-        String user = environment.get("MLFLOW_TRACKING_USERNAME");
-        if (token != null) {
-            authorization = "Bearer " + token;
-        } else if (user != null) {
-            String pair = user + ":" + environment.getOrDefault("MLFLOW_TRACKING_PASSWORD", "");
-            authorization = "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
-        } else {
-            authorization = null;
-        }
+    /** Checks and sends nothing yet. */
+    MlflowServer(String uri, MlflowVariables variables) {
+        this.uri = uri;
+        this.http = new MlflowHttp(variables);
     }
 
     /** The id of the experiment of this name, made where there is none. */
@@ -79,14 +46,14 @@ final class MlflowServer {
 
     private Optional<String> find(String name) throws IOException {
         String query = "experiments/get-by-name?experiment_name=" + URLEncoder.encode(name, StandardCharsets.UTF_8);
-        return send(request("mlflow/" + query).GET(), true)
+        return send(request(query).GET(), true)
                 .map(answer -> answer.path("experiment").path("experiment_id").asText());
     }
 
     /** Returns the {@code info} and {@code data} of a run that exists. */
     JsonNode findRun(String id) throws IOException {
         String query = "runs/get?run_id=" + URLEncoder.encode(id, StandardCharsets.UTF_8);
-        return send(request("mlflow/" + query).GET(), false).orElseThrow().path("run");
+        return send(request(query).GET(), false).orElseThrow().path("run");
     }
 
     /** Makes a run; what the server says of it. */
@@ -101,7 +68,7 @@ final class MlflowServer {
      */
     String register(String name, String source, String run) throws IOException {
         String query = "registered-models/get?name=" + URLEncoder.encode(name, StandardCharsets.UTF_8);
-        if (send(request("mlflow/" + query).GET(), true).isEmpty()) {
+        if (send(request(query).GET(), true).isEmpty()) {
             post("registered-models/create", Map.of("name", name));
         }
         return post("model-versions/create", Map.of("name", name, "source", source, "run_id", run))
@@ -113,8 +80,7 @@ final class MlflowServer {
     Optional<String> version(String name, String run) throws IOException {
         String query =
                 "model-versions/search?filter=" + URLEncoder.encode("run_id='" + run + "'", StandardCharsets.UTF_8);
-        for (JsonNode version :
-                send(request("mlflow/" + query).GET(), false).orElseThrow().path("model_versions")) {
+        for (JsonNode version : send(request(query).GET(), false).orElseThrow().path("model_versions")) {
             if (version.path("name").asText().equals(name)) {
                 return Optional.of(version.path("version").asText());
             }
@@ -122,12 +88,13 @@ final class MlflowServer {
         return Optional.empty();
     }
 
-    /**
-     * Streams a file to the run, with a time limit that follows its size.
-     *
-     * @param folder where the server keeps those of the run, below its own artifacts
-     */
-    void upload(String folder, String name, Artifact file) throws IOException {
+    /** Returns the folder of a run's {@code artifact_uri}, or nothing if files cannot be sent there over HTTP. */
+    Optional<MlflowAddress> folder(String artifactUri) throws IOException {
+        return MlflowAddress.ofServer(uri).artifacts(artifactUri);
+    }
+
+    /** Streams a file to a run's folder. */
+    void upload(MlflowAddress folder, String name, Artifact file) throws IOException {
         long bytes = file.bytes();
         List<InputStream> opened = new CopyOnWriteArrayList<>(); // one for each attempt
         HttpRequest.BodyPublisher content = HttpRequest.BodyPublishers.ofInputStream(() -> {
@@ -141,8 +108,7 @@ final class MlflowServer {
         });
         try {
             send(
-                    request("mlflow-artifacts/artifacts/" + folder + "/" + name)
-                            .timeout(PATIENCE.plusSeconds(bytes / SLOWEST_BYTES_PER_SECOND))
+                    http.request(folder, name, bytes)
                             .PUT(
                                     bytes == 0
                                             ? HttpRequest.BodyPublishers.noBody()
@@ -160,7 +126,7 @@ final class MlflowServer {
         String query =
                 "model-versions/get?name=" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "&version=" + version;
         List<String> aliases = new ArrayList<>();
-        send(request("mlflow/" + query).GET(), false)
+        send(request(query).GET(), false)
                 .orElseThrow()
                 .at("/model_version/aliases")
                 .forEach(alias -> aliases.add(alias.asText()));
@@ -176,34 +142,21 @@ final class MlflowServer {
     }
 
     private JsonNode withBody(String method, String call, Map<String, Object> body) throws IOException {
-        HttpRequest.Builder request = request("mlflow/" + call)
+        HttpRequest.Builder request = request(call)
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)));
         return send(request, false).orElseThrow();
     }
 
     private HttpRequest.Builder request(String call) throws IOException {
-        try {
-            HttpRequest.Builder request =
-                    HttpRequest.newBuilder(URI.create(api + call)).timeout(PATIENCE);
-            if (authorization != null) {
-                request.header("Authorization", authorization);
-            }
-            return request;
-        } catch (IllegalArgumentException e) {
-            throw new IOException("no http(s) address: " + e.getMessage(), e);
-        }
+        return http.request(MlflowAddress.ofServer(uri), "api/2.0/mlflow/" + call, 0);
     }
 
     /** Nothing where the answer is that there is no such thing and that may be. */
     private Optional<JsonNode> send(HttpRequest.Builder builder, boolean mayBeMissing) throws IOException {
         HttpRequest request = builder.build();
         try {
-            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
-            for (int attempt = 1; attempt < ATTEMPTS && FOR_NOW.contains(response.statusCode()); attempt++) {
-                Thread.sleep(pause.toMillis() << (attempt - 1));
-                response = client.send(request, HttpResponse.BodyHandlers.ofString());
-            }
+            HttpResponse<String> response = http.send(request);
             if (response.statusCode() == 404 && mayBeMissing) {
                 return Optional.empty();
             }

@@ -1,10 +1,10 @@
 package org.quorumsgd.tracking;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,48 +34,43 @@ public final class MlflowTracking {
     private static final int MOST_PARAMS = 100;
 
     private static final int MOST_METRICS = 1_000;
-    private static final String OWN_ARTIFACTS = "mlflow-artifacts:/";
 
     private final MlflowServer server;
-    private final Map<String, String> environment;
+    private final MlflowVariables variables;
 
     /**
      * Which MLflow run a training run is, and what it has been told.
      *
-     * @param artifacts the folder of its files, or null if the server stores none itself
      * @param complete whether its parameters are logged; null, in files of earlier versions, means that they are
      * @param borrowed whether another program has started the MLflow run, and so will end it
      * @param step the last step whose metrics are logged
      * @param done whether the finished run is logged, with its files
      */
+    @JsonIgnoreProperties(ignoreUnknown = true)
     private record Known(
             @JsonProperty("run_id") String run,
-            @JsonProperty("artifacts") @Nullable String artifacts,
             @JsonProperty("complete") @Nullable Boolean complete,
             @JsonProperty("borrowed") boolean borrowed,
             @JsonProperty("step") long step,
             @JsonProperty("done") boolean done) {
         static Known of(JsonNode info, boolean borrowed) {
-            String uri = info.path("artifact_uri").asText();
-            String folder = uri.startsWith(OWN_ARTIFACTS) ? uri.substring(OWN_ARTIFACTS.length()) : null;
-            return new Known(info.path("run_id").asText(), folder, false, borrowed, 0, false);
+            return new Known(info.path("run_id").asText(), false, borrowed, 0, false);
         }
 
         Known loggedUntil(long last, boolean finished) {
-            return new Known(run, artifacts, true, borrowed, last, finished);
+            return new Known(run, true, borrowed, last, finished);
         }
     }
 
-    MlflowTracking(Map<String, String> environment, Duration pause) {
-        this.server = new MlflowServer(environment, pause);
-        this.environment = environment;
+    private MlflowTracking(String uri, MlflowVariables variables) {
+        this.server = new MlflowServer(uri, variables);
+        this.variables = variables;
     }
 
     /** Returns nothing if the environment names no server. */
     public static Optional<MlflowTracking> of(Map<String, String> environment) {
-        return environment.getOrDefault("MLFLOW_TRACKING_URI", "").isBlank()
-                ? Optional.empty()
-                : Optional.of(new MlflowTracking(environment, Duration.ofSeconds(1)));
+        MlflowVariables variables = new MlflowVariables(environment);
+        return variables.text("MLFLOW_TRACKING_URI").map(uri -> new MlflowTracking(uri, variables));
     }
 
     /** Logs the run in a directory, unless its {@code output.mlflow} is false. */
@@ -83,7 +78,7 @@ public final class MlflowTracking {
         try {
             MlflowRecord record = MlflowRecord.of(directory);
             if (record.isWanted()) {
-                log(record);
+                log(directory, record);
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("{} is not logged to MLflow: {}", directory, Secrets.masked(e.toString()));
@@ -92,7 +87,7 @@ public final class MlflowTracking {
 
     /** Returns whether the environment names a registered model. */
     public boolean registers() {
-        return variable("MLFLOW_REGISTERED_MODEL").isPresent();
+        return variables.text("MLFLOW_REGISTERED_MODEL").isPresent();
     }
 
     /** Makes a delivered run of a batch a version of the registered model, unless it is one, and moves an alias to it. Returns a warning if that fails. */
@@ -100,8 +95,8 @@ public final class MlflowTracking {
         try {
             MlflowRecord record = MlflowRecord.of(directory);
             if (record.isWanted()) {
-                log(record);
-                register(directory, variable("MLFLOW_REGISTERED_MODEL").orElseThrow(), alias);
+                log(directory, record);
+                register(directory, variables.text("MLFLOW_REGISTERED_MODEL").orElseThrow(), alias);
             }
             return Optional.empty();
         } catch (IOException | RuntimeException e) {
@@ -118,7 +113,7 @@ public final class MlflowTracking {
     /** Moves those of some aliases that name a run's version to another run, or without one deletes them. Returns them. */
     public List<String> moveAliases(List<String> aliases, HadoopDirectory from, Optional<HadoopDirectory> to)
             throws IOException {
-        String name = variable("MLFLOW_REGISTERED_MODEL").orElseThrow();
+        String name = variables.text("MLFLOW_REGISTERED_MODEL").orElseThrow();
         Optional<String> version = hasLogged(from)
                 ? server.version(
                         name, JSON.readValue(from.read(FILE), Known.class).run())
@@ -130,7 +125,7 @@ public final class MlflowTracking {
                         .toList();
         for (String alias : moved) {
             if (to.isPresent()) {
-                log(MlflowRecord.of(to.get()));
+                log(to.get(), MlflowRecord.of(to.get()));
                 register(to.get(), name, Optional.of(alias));
             } else {
                 server.delete("registered-models/alias", Map.of("name", name, "alias", alias));
@@ -141,20 +136,18 @@ public final class MlflowTracking {
 
     private void register(HadoopDirectory directory, String name, Optional<String> alias) throws IOException {
         Known known = JSON.readValue(directory.read(FILE), Known.class);
-        if (known.artifacts() == null || !directory.has("MLmodel")) {
+        String source = artifactUri(known.run());
+        if (server.folder(source).isEmpty() || !directory.has("MLmodel")) {
             throw new IOException("that needs an MLmodel file, and a server with --serve-artifacts");
         }
         Optional<String> existing = server.version(name, known.run());
-        String version = existing.isPresent()
-                ? existing.get()
-                : server.register(name, OWN_ARTIFACTS + known.artifacts(), known.run());
+        String version = existing.isPresent() ? existing.get() : server.register(name, source, known.run());
         if (alias.isPresent()) {
             server.post("registered-models/alias", Map.of("name", name, "alias", alias.get(), "version", version));
         }
     }
 
-    private void log(MlflowRecord record) throws IOException {
-        HadoopDirectory directory = record.directory();
+    private void log(HadoopDirectory directory, MlflowRecord record) throws IOException {
         Known known = directory.has(FILE)
                 ? JSON.readValue(MlflowRecord.bytes(directory, FILE), Known.class)
                 : keep(directory, begin(record));
@@ -182,13 +175,7 @@ public final class MlflowTracking {
         if (!known.borrowed()) {
             end(known.run(), record.manifest());
         }
-        if (known.artifacts() != null) {
-            upload(record, known.run(), known.artifacts());
-        } else if (done && registers()) {
-            LOG.warn(
-                    "{} is not registered as MLFLOW_REGISTERED_MODEL, because the server does not accept artifacts itself; start it with --serve-artifacts",
-                    directory.path());
-        }
+        upload(directory, record, known.run());
         if (done) {
             keep(directory, known.loggedUntil(step, true));
         }
@@ -196,7 +183,7 @@ public final class MlflowTracking {
 
     /** Takes the run in {@code MLFLOW_RUN_ID}. If that holds another training run, or if this one is part of a batch, it gets a child. */
     private Known begin(MlflowRecord record) throws IOException {
-        Optional<String> given = variable("MLFLOW_RUN_ID");
+        Optional<String> given = variables.text("MLFLOW_RUN_ID");
         if (given.isEmpty()) {
             return create(record, experiment(record.manifest()), Map.of());
         }
@@ -211,8 +198,8 @@ public final class MlflowTracking {
     }
 
     private String experiment(Manifest manifest) throws IOException {
-        Optional<String> name = variable("MLFLOW_EXPERIMENT_NAME");
-        Optional<String> id = variable("MLFLOW_EXPERIMENT_ID");
+        Optional<String> name = variables.text("MLFLOW_EXPERIMENT_NAME");
+        Optional<String> id = variables.text("MLFLOW_EXPERIMENT_ID");
         return name.isEmpty() && id.isPresent() ? id.get() : server.experiment(name.orElse(manifest.name()));
     }
 
@@ -248,23 +235,33 @@ public final class MlflowTracking {
         server.post("runs/update", update);
     }
 
-    private void upload(MlflowRecord record, String run, String folder) throws IOException {
-        HadoopDirectory directory = record.directory();
-        for (Map.Entry<String, String> artifact : record.artifacts().entrySet()) {
-            server.upload(folder, artifact.getKey(), Artifact.of(directory, artifact.getValue()));
+    private void upload(HadoopDirectory directory, MlflowRecord record, String run) throws IOException {
+        Map<String, String> artifacts = record.artifacts();
+        if (artifacts.isEmpty()) {
+            return;
         }
-        Optional<String> registered = variable("MLFLOW_REGISTERED_MODEL");
-        // A batch chooses which of its runs to register.
-        if (registered.isPresent()
-                && record.manifest().status() == RunStatus.DONE
-                && directory.has("MLmodel")
-                && !directory.isInBatch()) {
-            server.register(registered.get(), OWN_ARTIFACTS + folder, run);
+        String source = artifactUri(run);
+        Optional<MlflowAddress> folder = server.folder(source);
+        Optional<String> registered =
+                variables.text("MLFLOW_REGISTERED_MODEL").filter(name -> artifacts.containsKey("MLmodel"));
+        if (folder.isEmpty()) {
+            if (registered.isPresent()) {
+                LOG.warn(
+                        "{} is not registered as MLFLOW_REGISTERED_MODEL, because the server does not accept artifacts itself; start it with --serve-artifacts",
+                        directory.path());
+            }
+            return;
+        }
+        for (Map.Entry<String, String> artifact : artifacts.entrySet()) {
+            server.upload(folder.get(), artifact.getKey(), Artifact.of(directory, artifact.getValue()));
+        }
+        if (registered.isPresent() && !directory.isInBatch()) { // A batch chooses which of its runs to register.
+            server.register(registered.get(), source, run);
         }
     }
 
-    private Optional<String> variable(String name) {
-        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
+    private String artifactUri(String run) throws IOException {
+        return server.findRun(run).at("/info/artifact_uri").asText();
     }
 
     private static Known keep(HadoopDirectory directory, Known known) throws IOException {

@@ -77,6 +77,28 @@ final class FirstUseIT {
         assertThat(clone.resolve("commands")).content().startsWith("init ").contains("rows.csv");
     }
 
+    @Test
+    void aDriverInTheClusterGetsMlflowsSettingsButNoSecret() throws IOException {
+        script("bin/install-data", "");
+        script("bin/driver-exit-code", "printf '%s\\n' \"$@\"");
+        List<String> settings = List.of(
+                "MLFLOW_TRACKING_URI=http://tracking.invalid",
+                "MLFLOW_WORKSPACE=team-a",
+                "MLFLOW_EXPERIMENT_NAME=/Users/ann@example.org/churn",
+                "MLFLOW_HTTP_REQUEST_MAX_RETRIES=2");
+        String submit = " bin/quorum train run.conf --master k8s://cluster.invalid -- --deploy-mode cluster";
+
+        try (JobProcess submitted = start(String.join(" ", settings) + " MLFLOW_TRACKING_TOKEN=made-up" + submit
+                + "; MLFLOW_TRACKING_URI=http://ann:made-up@tracking.invalid" + submit)) {
+            assertThat(submitted.exitCode()).as(submitted::logs).isZero();
+            for (String setting : settings) {
+                assertThat(submitted.out())
+                        .contains("spark.kubernetes.driverEnv." + setting, "spark.yarn.appMasterEnv." + setting);
+            }
+            assertThat(submitted.out()).noneMatch(line -> line.contains("made-up"));
+        }
+    }
+
     private JobProcess start(String command) {
         return JobProcess.start(
                 clone,

@@ -14,7 +14,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -233,6 +232,22 @@ final class MlflowTrackingTest {
     }
 
     @Test
+    void aRunThatAnEarlierReleaseHasLoggedGoesOn() throws IOException {
+        run(5, RunStatus.DONE);
+        Files.writeString(directory.resolve("report.html"), "<!DOCTYPE html>");
+        Files.writeString(
+                directory.resolve("mlflow.json"),
+                "{\"run_id\": \"run-1\", \"artifacts\": \"/host:5000/7\", \"step\": 3}");
+        log(Map.of());
+        assertThat(calls)
+                .containsExactly(
+                        "POST runs/log-batch",
+                        "POST runs/update",
+                        "GET runs/get",
+                        "PUT /api/2.0/mlflow-artifacts/artifacts/7/run-1/artifacts/report.html");
+    }
+
+    @Test
     void aFinishedModelBecomesAVersionOfTheRegisteredOne() throws IOException {
         Map<String, String> registered = Map.of("MLFLOW_REGISTERED_MODEL", "churn");
         run(3, RunStatus.INTERRUPTED);
@@ -360,7 +375,10 @@ final class MlflowTrackingTest {
         Map<String, String> environment = new HashMap<>(more);
         environment.put(
                 "MLFLOW_TRACKING_URI", "http://127.0.0.1:" + server.getAddress().getPort() + "/");
-        new MlflowTracking(environment, Duration.ZERO)
+        environment.put("MLFLOW_HTTP_REQUEST_BACKOFF_FACTOR", "0");
+        environment.put("HOME", directory.toString());
+        MlflowTracking.of(environment)
+                .orElseThrow()
                 .tryLog(HadoopDirectory.of(new Configuration(), directory.toString()));
     }
 
@@ -428,7 +446,7 @@ final class MlflowTrackingTest {
                         ? "{\"run\": {\"info\": {\"run_id\": \"run-1\", \"artifact_uri\": \"mlflow-artifacts:/7/run-1/artifacts\"}}}"
                         : "";
             case "runs/get" -> """
-                    {"run": {"info": {"run_id": "run-1", "experiment_id": "7", "artifact_uri": "s3://elsewhere"},
+                    {"run": {"info": {"run_id": "run-1", "experiment_id": "7", "artifact_uri": "mlflow-artifacts:/7/run-1/artifacts"},
                              "data": {"params": [{"key": "agents", "value": "many"}], "tags": %s}}}""".formatted(tags);
             case "runs/log-batch" -> !refusesBatches && logged(body) ? "{}" : "";
             case "runs/update" -> {

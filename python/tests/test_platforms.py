@@ -9,6 +9,7 @@ import torch
 from torch import nn
 
 from quorumsgd import QuorumClassifier, QuorumTorch, QuorumTorchModel
+from quorumsgd.torch.determinism import give_up
 from quorumsgd.torch.service import Service
 
 WITH_TWO_GPUS = """
@@ -56,6 +57,43 @@ def test_workers_get_one_gpu_each_and_unshared_storage_is_refused(tmp_path):
     assert "scored: 100" in ran.stdout
 
 
+WITH_HALVES_OF_VISIBLE_GPUS = """
+import glob, os, torch
+from quorumsgd import QuorumTorch
+from pyspark.sql import SparkSession
+
+spark = SparkSession.builder.master("local-cluster[1,2,1024]").config(map={
+    "spark.worker.resource.gpu.discoveryScript": os.path.abspath("discover"),
+    "spark.worker.resource.gpu.amount": 2,
+    "spark.executor.resource.gpu.amount": 2,
+    "spark.task.resource.gpu.amount": 0.5,
+    "spark.executorEnv.CUDA_VISIBLE_DEVICES": "MIG-a1,MIG-b2,MIG-c3",
+    "spark.executor.extraJavaOptions": "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+    "spark.sql.shuffle.partitions": 2,
+}).getOrCreate()
+rows, home = spark.sql("SELECT float(id / 100) x FROM range(100)"), os.getcwd()
+for name in ("first", "second"):
+    def loss(model, batch):
+        if batch.training and batch.step > 3:
+            open(f"{home}/{name}-{os.environ['CUDA_VISIBLE_DEVICES']}", "w").close()
+        return model(batch["x"][:, None]).square().mean()
+
+    functions = {"model": lambda: torch.nn.Linear(1, 1), "loss": loss, "predict": lambda model, batch: batch["x"]}
+    fitted = QuorumTorch(**functions, agents=2, epochs=1, batch_size=4, device="cpu").fit(rows)
+    fitted.transform(rows.coalesce(1)).collect()  # Its worker waits on one of the GPUs.
+    print(*sorted(glob.glob(f"{name}-*")))
+"""
+
+
+def test_two_agents_take_both_gpus_of_their_executor_among_the_visible_ones(tmp_path):
+    (tmp_path / "discover").write_text("""#!/bin/sh\necho '{"name": "gpu", "addresses": ["0", "1"]}'\n""")
+    (tmp_path / "discover").chmod(0o755)
+
+    printed = subprocess.check_output([sys.executable, "-c", WITH_HALVES_OF_VISIBLE_GPUS], cwd=tmp_path, text=True)
+
+    assert printed.splitlines()[-2:] == ["first-MIG-a1 first-MIG-b2", "second-MIG-a1 second-MIG-b2"]
+
+
 @pytest.mark.parametrize(("determinism", "only_warns"), [("strict", False), ("warn", True)])
 def test_a_worker_on_a_gpu_asks_for_deterministic_algorithms(monkeypatch, determinism, only_warns):
     monkeypatch.setattr(torch.cuda, "is_available", lambda: True)
@@ -64,7 +102,7 @@ def test_a_worker_on_a_gpu_asks_for_deterministic_algorithms(monkeypatch, determ
         assert torch.are_deterministic_algorithms_enabled()
         assert torch.is_deterministic_algorithms_warn_only_enabled() == only_warns
     finally:
-        torch.use_deterministic_algorithms(False)
+        give_up()
 
 
 def test_a_model_of_a_gpu_transforms_on_the_cpu_and_keeps_the_callers_columns(spark, tmp_path):

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
+import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.resource.ResourceInformation;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,19 +22,14 @@ import org.slf4j.LoggerFactory;
 public final class AssignedGpu {
     private static final Logger LOG = LoggerFactory.getLogger(AssignedGpu.class);
     static final String GPU = "gpu";
-    static final String VISIBLE_DEVICES = "CUDA_VISIBLE_DEVICES";
-    private static final String DEVICE_ORDER = "CUDA_DEVICE_ORDER";
 
-    /** The numbers that nvidia-smi gives GPUs, which discovery scripts report; CUDA's own order puts the fastest first. */
-    private static final String BY_BUS = "PCI_BUS_ID";
+    /** Spark tells a task only its own GPUs, and fills one with fractional tasks before the next. This is the one name of all of them. */
+    static final String ALL_RESOURCES = "org$apache$spark$executor$CoarseGrainedExecutorBackend$$_resources";
 
     /** The addresses that this process uses, once there are any. */
     private static @Nullable List<String> used;
 
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
-
-    /** All addresses that Spark has assigned to this process or to its tasks. */
-    private static final Set<String> ASSIGNED = new ConcurrentSkipListSet<>();
 
     private AssignedGpu() {}
 
@@ -41,18 +37,43 @@ public final class AssignedGpu {
     public static List<String> addresses() {
         ofTask();
         TaskContext task = TaskContext.get();
-        ResourceInformation own = task == null ? null : task.resourcesJMap().get(GPU);
-        return Stream.concat(own == null ? Stream.empty() : Stream.of(own.addresses()), ASSIGNED.stream())
-                .distinct()
-                .toList();
+        return withOthers(
+                task == null ? List.of() : addressesOf(task.resourcesJMap().get(GPU)));
     }
 
-    /** Shows a child process one GPU, by changing the variables that it would inherit. */
-    public static void showToChild(String address, Map<String, String> variables) {
-        variables.put(DEVICE_ORDER, BY_BUS);
-        if (!stays(variables.get(VISIBLE_DEVICES)) || ASSIGNED.size() > 1) {
-            variables.put(VISIBLE_DEVICES, address);
+    private static List<String> addressesOf(@Nullable ResourceInformation gpu) {
+        return gpu == null ? List.of() : List.of(gpu.addresses());
+    }
+
+    /** Appends the executor's other addresses. */
+    private static List<String> withOthers(List<String> own) {
+        return Stream.concat(own.stream(), ofExecutor().stream()).distinct().toList();
+    }
+
+    private static List<String> ofExecutor() {
+        SparkEnv env = SparkEnv.get();
+        if (env == null || env.executorBackend().isEmpty()) {
+            return List.of();
         }
+        try {
+            Object backend = env.executorBackend().get();
+            @SuppressWarnings("unchecked")
+            var resources = (scala.collection.Map<String, ResourceInformation>)
+                    backend.getClass().getMethod(ALL_RESOURCES).invoke(backend);
+            return resources.contains(GPU) ? addressesOf(resources.apply(GPU)) : List.of();
+        } catch (ReflectiveOperationException e) {
+            LOG.debug("In local mode, and in a Spark without that method, workers take the GPUs of their tasks", e);
+            return List.of();
+        }
+    }
+
+    /**
+     * Shows a child process one of the granted GPUs, by changing the variables that it would inherit.
+     *
+     * @throws InvalidInputException if those hide it
+     */
+    public static void showToChild(String address, List<String> granted, Map<String, String> variables) {
+        variables.putAll(VisibleGpus.variables(List.of(address), granted, variables.get(VisibleGpus.VARIABLE)));
     }
 
     /** Uses the GPU of the current task, if it has one. A task calls this before it loads a native library. */
@@ -72,14 +93,13 @@ public final class AssignedGpu {
     }
 
     static synchronized void use(@Nullable ResourceInformation gpu) {
-        if (gpu == null || gpu.addresses().length == 0) {
+        List<String> addresses = addressesOf(gpu);
+        if (addresses.isEmpty()) {
             return;
         }
-        List<String> addresses = List.of(gpu.addresses());
-        ASSIGNED.addAll(addresses);
         if (used == null) {
+            show(addresses, System.getenv(VisibleGpus.VARIABLE));
             used = addresses;
-            show(String.join(",", addresses), System.getenv(VISIBLE_DEVICES));
         } else if (!used.contains(addresses.get(0)) && WARNED.add(GPU)) {
             LOG.warn(
                     "A task was assigned GPU {}, but all models of this executor except those in Python workers use GPU {}",
@@ -88,23 +108,15 @@ public final class AssignedGpu {
         }
     }
 
-    /**
-     * Sets the variable. One GPU that YARN, Kubernetes or the user has put there stays; several, which a worker may pass on to all its
-     * executors, do not.
-     *
-     * @param before the value with which the process was started
-     */
-    static void show(String addresses, @Nullable String before) {
-        set(DEVICE_ORDER, BY_BUS);
-        boolean stays = stays(before);
-        if (!stays) {
-            set(VISIBLE_DEVICES, addresses);
-        }
-        LOG.info("Granted GPU {}; {} = {}", addresses, VISIBLE_DEVICES, stays ? before + ", as it was" : addresses);
-    }
-
-    private static boolean stays(@Nullable String visible) {
-        return visible != null && !visible.isBlank() && !visible.contains(",");
+    /** @param inherited the visible devices with which the process was started */
+    static void show(List<String> addresses, @Nullable String inherited) {
+        Map<String, String> variables = VisibleGpus.variables(addresses, withOthers(addresses), inherited);
+        variables.forEach(AssignedGpu::set);
+        LOG.info(
+                "Granted GPU {}; {} = {}",
+                String.join(",", addresses),
+                VisibleGpus.VARIABLE,
+                variables.getOrDefault(VisibleGpus.VARIABLE, inherited + ", as it was"));
     }
 
     /** Java's own copy of the environment stays as it was; native libraries read this one. */

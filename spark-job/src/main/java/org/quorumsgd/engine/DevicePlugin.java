@@ -6,6 +6,7 @@ import org.apache.spark.api.plugin.ExecutorPlugin;
 import org.apache.spark.api.plugin.PluginContext;
 import org.apache.spark.api.plugin.SparkPlugin;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
 
 /** Selects an executor's GPU when the executor starts, before any task can load a native library; see {@link AssignedGpu}. */
 public final class DevicePlugin implements SparkPlugin {
@@ -21,7 +22,11 @@ public final class DevicePlugin implements SparkPlugin {
         return new ExecutorPlugin() {
             @Override
             public void init(PluginContext context, Map<String, String> nothing) {
-                AssignedGpu.use(context.resources().get(AssignedGpu.GPU));
+                try {
+                    AssignedGpu.use(context.resources().get(AssignedGpu.GPU));
+                } catch (InvalidInputException e) {
+                    // Spark would start the executor again and again. Its first task reports this to the driver.
+                }
             }
         };
     }

@@ -20,10 +20,11 @@ final class IdleWorkers {
                 .filter(idle -> idle.purpose.equals(purpose) && idle.worker.isAlive())
                 .findFirst();
         found.ifPresent(waiting::remove);
-        return found.map(Idle::worker);
+        return found.map(idle -> idle.worker.wake());
     }
 
     synchronized void giveBack(Object purpose, Worker worker) {
+        worker.rest();
         Idle idle = new Idle(purpose, worker, new Object());
         waiting.add(idle);
         CompletableFuture.delayedExecutor(IDLE_SECONDS, TimeUnit.SECONDS).execute(() -> expire(idle));

@@ -146,7 +146,7 @@ public record Interpreter(
         ProcessBuilder builder = new ProcessBuilder(executable, "-m", "quorumsgd.torch.worker");
         Map<String, String> variables = builder.environment();
         variables.putAll(environment);
-        gpu.ifPresent(address -> AssignedGpu.showToChild(address, variables));
+        gpu.ifPresent(address -> AssignedGpu.showToChild(address, gpus(), variables));
         File sparkFiles = new File(SparkFiles.getRootDirectory());
         variables.put(
                 "PYTHONPATH",

@@ -46,11 +46,11 @@ final class Worker implements AutoCloseable {
     private volatile @Nullable RuntimeException failure;
 
     private Worker(Interpreter interpreter, @Nullable Configuration watched) {
-        gpu = WorkerGpus.take(interpreter.gpus());
+        gpu = WorkerGpus.take(this, interpreter.gpus());
         try {
             process = WorkerProcess.of(interpreter.command(gpu), watched);
         } catch (RuntimeException e) {
-            gpu.ifPresent(WorkerGpus::giveBack);
+            WorkerGpus.giveBack(this);
             throw e;
         }
         messages = process.messages();
@@ -229,6 +229,16 @@ final class Worker implements AutoCloseable {
         return known;
     }
 
+    /** While it only waits, it drives no other worker away from its GPU. */
+    void rest() {
+        WorkerGpus.giveBack(this);
+    }
+
+    Worker wake() {
+        WorkerGpus.take(this, gpu.stream().toList());
+        return this;
+    }
+
     boolean isAlive() {
         return process.isAlive();
     }
@@ -239,7 +249,7 @@ final class Worker implements AutoCloseable {
         if (!isClosed.getAndSet(true)) {
             Optional.ofNullable(watch).ifPresent(HangWatch::close);
             process.kill();
-            gpu.ifPresent(WorkerGpus::giveBack);
+            WorkerGpus.giveBack(this);
         }
     }
 }

@@ -6,11 +6,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.spark.SparkConf;
-import org.apache.spark.SparkContext;
-import org.apache.spark.SparkContext$;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Problems;
-import scala.Option;
 
 /**
  * What Spark grants the agents to compute with.
@@ -80,17 +77,8 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
 
     /** Returns how many Python workers one process holds, if so many fit into each of its GPUs. */
     public static long workersOnGpus(SparkConf conf, int each) {
-        if (conf.get("spark.master", "local[*]").matches("local(\\[.*)?")) {
-            return (long) each * Math.max(1, conf.getInt("spark.driver.resource.gpu.amount", 1));
-        }
-        GrantedCompute granted = of(conf);
-        if (each * granted.gpusAnAgent < 1) { // Spark may give the same GPU to more tasks than fit.
-            return each;
-        }
-        Option<SparkContext> context = SparkContext$.MODULE$.getActive();
-        List<Integer> running = context.isEmpty() ? List.of() : ClusterSize.running(context.get());
-        int slots = granted.slots(ClusterSize.tasksOfAnExecutor(conf, running));
-        return each * (long) Math.ceil(slots * Math.min(1, granted.gpusAnAgent));
+        boolean isLocal = conf.get("spark.master", "local[*]").matches("local(\\[.*)?");
+        return (long) each * Math.max(1, conf.getInt(isLocal ? "spark.driver.resource.gpu.amount" : GPUS, 1));
     }
 
     public List<String> warnings() {

@@ -46,9 +46,9 @@ final class WorkerNeedsTest {
         "7700, 1, 1, 1",
         "7000, 4, 1, 8",
         "7000, 4, 0.5, 8",
-        "9000, 4, 0.5, 1"
+        "9000, 4, 0.5, 4"
     })
-    void anExecutorHoldsTheAgentsThatFitIntoTheGpusOfItsTasks(double peakMib, int gpus, double amount, int agents) {
+    void anExecutorHoldsTheAgentsThatFitIntoAllItsGpus(double peakMib, int gpus, double amount, int agents) {
         Configuration sgd = ConfigurationLoader.fromText(
                 "model.python = \"m.py:f\", data.path = t.csv, agents = 8, algorithm = local-sgd", "test", List.of());
         SparkConf conf = new SparkConf(false)

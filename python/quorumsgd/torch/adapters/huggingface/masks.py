@@ -1,11 +1,12 @@
 """Tells transformers whether a minibatch has padding. It would otherwise wait for the GPU at every step to find out."""
 
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from typing import Any
 from unittest import mock
 
+import torch
 from torch import Tensor
 
 # Each returns whether attention can do without a mask, and takes the padding's mask first.
@@ -20,18 +21,19 @@ def has_padding(tokens: Mapping[str, Any]) -> bool:
 
 @contextmanager
 def known(tokens: Mapping[str, Any], *, is_padded: bool) -> Iterator[None]:
-    """A version of transformers without these functions is left as it is."""
+    """A later version of transformers without these functions is left as it is."""
+    from transformers import masking_utils
+
+    full = None if is_padded else tokens["attention_mask"].shape
+
+    def needs_no_mask(ask: Callable[..., bool], padding_mask: Tensor | None, *more: Any, **named: Any) -> bool:
+        """Using a mask is never wrong. `full` is the shape of one that is known to hide nothing."""
+        if torch.compiler.is_compiling():  # The library reads no mask then, and `full` would tie the graph to a length.
+            return ask(padding_mask, *more, **named)
+        return (padding_mask is None or padding_mask.shape == full) and ask(None, *more, **named)
+
     with ExitStack() as patches:
-        for name in _QUESTIONS:
-            with suppress(ImportError, AttributeError):
-                from transformers import masking_utils
-
-                full = None if is_padded else tokens["attention_mask"].shape
-                answer = partial(_needs_no_mask, getattr(masking_utils, name), full)
-                patches.enter_context(mock.patch.object(masking_utils, name, answer))
+        for name in vars(masking_utils).keys() & _QUESTIONS:
+            answer = partial(needs_no_mask, getattr(masking_utils, name))
+            patches.enter_context(mock.patch.object(masking_utils, name, answer))
         yield
-
-
-def _needs_no_mask(ask: Callable[..., bool], full: Any, padding_mask: Tensor | None, *more: Any, **named: Any) -> bool:
-    """Using a mask is never wrong. `full` is the shape of one that is known to hide nothing."""
-    return (padding_mask is None or padding_mask.shape == full) and ask(None, *more, **named)

@@ -2,6 +2,7 @@
 
 import inspect
 import json
+import math
 import warnings
 from collections.abc import Callable
 from contextlib import nullcontext
@@ -18,7 +19,7 @@ from quorumsgd.torch import migration, plateau
 from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.epochs import epoch_of
 from quorumsgd.torch.files import VectorFile
-from quorumsgd.torch.momentum import CommonMomentum, without_momentum
+from quorumsgd.torch.momentum import CommonMomentum, momentum_gain, without_momentum
 from quorumsgd.torch.nested_optimizers import Schedulers, Several, loading_in_place, members
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
@@ -110,6 +111,8 @@ class Stepper:
         self._every = epoch_steps if network.definition.scheduler_interval == "epoch" else 1
         self._periods = epoch_of(steps - 1, self._every) + 1
         self._momentum: CommonMomentum | None = None
+        # The `momentum_gain` at the highest of the `factors`, because a scheduler may set the momentum too.
+        self.peak_gain: float | None = None
         self._begin()
         self.name = " and ".join(type(each).__name__ for each in members(self._optimizer))
         self._initial = VectorFile.of(*self.parts())
@@ -148,7 +151,7 @@ class Stepper:
 
     def factors(self) -> Tensor:
         """Returns the scheduler's rate for each step or epoch of the run, as a multiple of the optimiser's own."""
-        factors = []
+        factors, peak = [], -math.inf
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # that the optimiser does not step
             for period in range(self._periods):
@@ -156,6 +159,8 @@ class Stepper:
                     self._scheduler.step()
                 rate = _rate(self._optimizer.param_groups[self._first])
                 factors.append(rate / self.first_rate if any(self._rates) else 1)
+                if rate > peak:
+                    peak, self.peak_gain = rate, momentum_gain(self._optimizer)
         self._begin()
         return torch.tensor(factors, dtype=torch.float32)
 

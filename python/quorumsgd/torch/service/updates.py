@@ -21,6 +21,10 @@ class Updates:
     def schedule(self) -> Tensor:
         return self._building.stepper.factors()
 
+    def peak_momentum_gain(self) -> float | None:
+        """Follows `schedule`."""
+        return self._building.stepper.peak_gain
+
     def plateau(self) -> dict[str, Any] | None:
         return self._building.stepper.plateau
 

@@ -14,6 +14,7 @@ import org.quorumsgd.schedule.Schedule;
  * @param epochSteps need not be a whole number; {@code epochs.py} divides the steps in the same way
  * @param factors one for each step of the scheduler; the last one stays
  * @param every the optimiser's steps in one of the scheduler
+ * @param momentumGain that of {@link OptimiserTraits} at the highest rate, because a scheduler may set the momentum too
  * @param onPlateau describes a {@code ReduceLROnPlateau}, whose rates are not known beforehand and so are not in the factors
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares them
@@ -22,7 +23,9 @@ public record Scheduler(
         double epochSteps,
         float[] factors,
         double every,
-        @Nullable OnPlateau onPlateau) implements Schedule {
+        @Nullable Double momentumGain,
+        @Nullable OnPlateau onPlateau)
+        implements Schedule {
     private static final double ROUNDING = 1e-9;
 
     /**
@@ -35,7 +38,7 @@ public record Scheduler(
 
     /** Returns that of a model without a scheduler. */
     public static Scheduler none(long steps, double epochSteps) {
-        return new Scheduler(steps, epochSteps, new float[0], 1, null);
+        return new Scheduler(steps, epochSteps, new float[0], 1, null, null);
     }
 
     public boolean exists() {
@@ -70,7 +73,13 @@ public record Scheduler(
                     model.build(worker);
                     worker.send("plan", steps, epochSteps);
                     float[] factors = worker.ask(float[].class, "schedule");
-                    return new Scheduler(steps, epochSteps, factors, every, worker.ask(OnPlateau.class, "plateau"));
+                    return new Scheduler(
+                            steps,
+                            epochSteps,
+                            factors,
+                            every,
+                            worker.ask(Double.class, "peak_momentum_gain"),
+                            worker.ask(OnPlateau.class, "plateau"));
                 },
                 0,
                 (worker, task) -> true);

@@ -303,9 +303,10 @@ record PythonWorkload(
 
     @Override
     public double momentumGain() {
-        return usesOwnOptimiser()
-                ? Objects.requireNonNullElse(trial.findings().traits().momentumGain(), 1.0)
-                : 1;
+        Double gain = scheduler.exists()
+                ? scheduler.momentumGain()
+                : trial.findings().traits().momentumGain();
+        return usesOwnOptimiser() && gain != null ? gain : 1;
     }
 
     private static List<Merging.Span> spans(List<Safetensors.Tensor> tensors, Predicate<String> isWanted) {

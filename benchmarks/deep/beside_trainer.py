@@ -18,7 +18,7 @@ import torch
 import transformers
 from pyspark.sql import SparkSession
 
-from quorumsgd.torch.definition import seed_all  # The import also adds the jar to the session.
+from quorumsgd.torch.generators import seed_all  # The import also adds the jar to the session.
 
 EXAMPLE = Path(__file__).parents[2] / "python" / "examples" / "fine_tuning.py"
 

@@ -4,6 +4,9 @@ import copy
 import json
 import math
 import os
+import subprocess
+import sys
+from pathlib import Path
 
 import numpy as np
 import pyarrow as pa
@@ -37,12 +40,19 @@ def stream(rows):
     return sink.getvalue()
 
 
+def on_the_stand_in(function):
+    """Calls a function of a test's file in a process of its own, whose agents compute on the GPU of stand_in.py."""
+    code = f"import stand_in; stand_in.install(); import {function.__module__} as tests; tests.{function.__name__}()"
+    environment = os.environ | {"STAND_IN_DEVICE": "cuda"}
+    subprocess.run([sys.executable, "-c", code], cwd=Path(__file__).parent, env=environment, check=True)
+
+
 class Agent:
-    def __init__(self, parts, columns, batch_size=8, **fields):
+    def __init__(self, parts, columns, batch_size=8, seed=1, **fields):
         """`fields` are those of the layout that only a stored model has."""
         self.rows = pa.record_batch(columns)
         run = {"shapes": shapes_of(self.rows)} | fields
-        self._build = "model.pkl", pickling.dumps(parts), [], 1, run
+        self._build = "model.pkl", pickling.dumps(parts), [], seed, run
         tried = self.worker().building
         self.settings = tried.settings()["values"]
         self.batch_size = self.settings.get("batch-size", batch_size)

@@ -323,10 +323,12 @@ def install(only_for=""):
     Tensor.cuda = lambda self, device=None, non_blocking=False: _to(self, CUDA, non_blocking=non_blocking)
     Tensor.type_as = lambda self, other: _to(self, other)
     torch.autocast.__init__ = _autocast
-    torch.accelerator.current_accelerator = lambda check_available=False: None
+    if hasattr(torch, "accelerator"):  # from PyTorch 2.6 on
+        torch.accelerator.current_accelerator = lambda check_available=False: None
     vars(torch.cuda).update(
         is_available=lambda: sys._getframe(1).f_globals["__name__"].startswith(only_for),
         init=_use,
+        is_initialized=lambda: _state.pid is not None,
         device_count=lambda: 1,
         current_device=lambda: 0,
         synchronize=_wait,

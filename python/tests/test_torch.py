@@ -15,7 +15,7 @@ from torch_models import digits
 
 from quorumsgd import CancelledError, InvalidInputError, QuorumTorch, QuorumTorchModel, TrainingError
 from quorumsgd.torch import load_module
-from quorumsgd.torch.definition import seed_all
+from quorumsgd.torch.generators import seed_all
 
 PIXELS, LABELS = (torch.tensor(values) for values in load_digits(return_X_y=True))
 SETTINGS = {"agents": 2, "batch_size": 32, "rounds": 12, "coupling_period": 4, "checkpoint_every_rounds": 3}

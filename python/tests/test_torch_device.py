@@ -16,6 +16,7 @@ import pytest
 import torch
 import troubled
 from conftest import ROOT
+from one_agent import Agent, on_the_stand_in
 from sklearn.datasets import load_digits
 from test_torch_cluster import play
 from test_torch_commands import CLUSTER, quorum
@@ -25,6 +26,7 @@ from torch_models import digits
 
 from quorumsgd import InvalidInputError, QuorumTorch, TrainingError
 from quorumsgd.torch import from_lightning, from_transformers
+from quorumsgd.torch.generators import kept_generators
 
 STAND_IN = str(Path(__file__).with_name("stand_in.py"))
 BENCHMARKS = ROOT / "benchmarks" / "gpu"
@@ -266,12 +268,27 @@ def crowded(spark, directory):
     QuorumTorch(**wide, agents=2, batch_size=32, epochs=1, micro_batch_size=advised).fit(troubled.table(spark))
 
 
+def rare_long_rows(spark, directory):
+    """Two of 400 rows are 64 times as long as the others, and a step's memory follows its longest row."""
+
+    def loss(module, rows):
+        longest = max(map(len, rows["text"]))
+        return module(torch.ones(rows.size * longest * 128, 1, device=rows.device)).square().mean()
+
+    parts = {"model": lambda: nn.Linear(1, 1), "loss": loss, "agents": 1, "batch_size": 32, "epochs": 1}
+    rows = spark.sql("SELECT repeat('a', if(id % 200 = 7, 1024, 16)) || id AS text FROM range(400)")
+    with pytest.raises(InvalidInputError, match=r"micro_batch_size: 32 .*a step fits into the 42 MiB") as refusal:
+        QuorumTorch(**parts).fit(rows)
+    QuorumTorch(**parts, micro_batch_size=int(re.findall(r"expected (\d+),", str(refusal.value))[0])).fit(rows)
+
+
 @pytest.mark.parametrize(
     ("scenario", "more"),
     [
         pytest.param(images, {}, marks=pytest.mark.long),
         (texts, {}),
         (habits, {}),
+        (rare_long_rows, {"spark.executorEnv.STAND_IN_BYTES": 42 * MIB}),
         pytest.param(steps, {}, marks=pytest.mark.long),
         pytest.param(
             crowded,
@@ -286,6 +303,25 @@ def test_a_fit_on_gpus(scenario, more, tmp_path):
     settings = {f"spark.{kind}.resource.gpu.amount": 1 for kind in ("worker", "executor", "task")}
 
     play(scenario, settings | {"spark.worker.resource.gpu.discoveryScript": str(tmp_path / "gpus")} | more, tmp_path)
+
+
+def built_on_the_gpu():
+    def model():
+        return nn.Sequential(nn.Linear(1, 2, device="cuda").requires_grad_(False), nn.Linear(2, 1, device="cuda"))
+
+    def start(seed):
+        parts = {"model": model, "loss": lambda module, rows: module(rows["x"][:, None]).square().mean()}
+        return Agent(parts, {"x": [1.0] * 16}, seed=seed).module[1].weight.tolist()
+
+    assert start(1) == start(1) != start(2)
+    before = torch.cuda.get_rng_state()
+    with kept_generators():
+        start(3)
+    assert torch.equal(torch.cuda.get_rng_state(), before)
+
+
+def test_the_seed_decides_a_model_that_is_built_on_the_gpu():
+    on_the_stand_in(built_on_the_gpu)
 
 
 @pytest.mark.long

@@ -16,7 +16,8 @@ from torch_models.habits import HABITS, LABELS, WORDS, X
 
 from quorumsgd import InvalidInputError, QuorumTorch
 from quorumsgd.torch import evaluation, load_module, pickling, trial
-from quorumsgd.torch.definition import Definition, seed_all
+from quorumsgd.torch.definition import Definition
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.optimizer import Stepper
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows

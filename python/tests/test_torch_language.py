@@ -19,7 +19,7 @@ from one_agent import DEVICE, Agent
 from test_torch_huggingface import STEADY, require_same
 
 from quorumsgd.torch import from_transformers
-from quorumsgd.torch.adapters.huggingface import arguments, chat
+from quorumsgd.torch.adapters.huggingface import arguments, chat, masks
 from quorumsgd.torch.rejection import RejectedError
 
 MARKS = ["<pad>", "<unk>", "<s>", "</s>", "<system>", "<user>", "<assistant>", "<end>"]
@@ -330,6 +330,50 @@ def test_the_template_gets_the_tools_and_arguments_of_its_row(tmp_path):
     tokens = from_transformers(llama(tmp_path), words)["prepare"](columns)["tokens"]
 
     assert words.batch_decode(tokens["input_ids"][:, :2]) == ["w5 <s>", "w7 <s>"]
+
+
+def calling(*names):
+    calls = [{"type": "function", "function": {"name": each, "arguments": {"city": "Oslo"}}} for each in names]
+    return {"messages": [[*turns(user="w1"), {"role": "assistant", "content": "", "tool_calls": calls}]] * 8}
+
+
+@pytest.mark.parametrize(
+    ("family", "names", "is_refused"),
+    [
+        ("llama3", ["rain"], True),
+        ("phi3", ["rain"], True),
+        ("gptoss", ["rain", "wind"], True),
+        ("gptoss", ["rain"], False),
+        ("qwen2_5", ["rain", "wind"], False),
+        ("llama3_1", ["rain"], False),
+        ("llama3", [], False),
+    ],
+)
+def test_tool_calls_are_learnt_or_refused(family, names, is_refused, tmp_path):
+    words = byte_tokenizer(chat_template=(Path(trl.__file__).parent / "chat_templates" / f"{family}.jinja").read_text())
+    parts = from_transformers(llama(tmp_path, vocab_size=260, max_position_embeddings=1024), words)
+
+    if is_refused:
+        with pytest.raises(
+            RejectedError, match=r"messages: a dict \(expected a chat template that writes all its tool"
+        ):
+            Agent(parts, calling(*names))
+    else:
+        labels = parts["prepare"](calling(*names))["tokens"]["labels"][0]
+        assert re.findall("rain|wind", words.decode(labels[labels >= 0])) == names
+
+
+def test_a_compiled_model_is_not_compiled_again_for_each_length(tmp_path):
+    graphs = []
+    torch.compiler.reset()
+    module = torch.compile(llama(tmp_path, use_cache=False)(), backend=lambda g, _: graphs.append(g) or g, dynamic=True)
+
+    for length in range(20, 26):
+        tokens = dict.fromkeys(("input_ids", "attention_mask"), torch.ones(3, length, dtype=torch.long))
+        with masks.known(tokens, is_padded=length % 2):
+            module(**tokens)
+
+    assert len(graphs) == 1
 
 
 def tuned(directory, columns, words=None, model=None, **keywords):

@@ -6,18 +6,19 @@ import json
 import linecache
 import os
 import pickle
-import random
 import sys
 import types
 from collections.abc import Callable, Collection, Iterable, Mapping
+from contextlib import nullcontext
 from dataclasses import dataclass, field
 from typing import Any
 
-import numpy as np
 import torch
 from torch import Tensor, nn
 
+from quorumsgd.torch import flash
 from quorumsgd.torch.adapters.base import BUILDING, Adapter, Run
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
@@ -26,17 +27,6 @@ _PARTS = ("model", "loss", "predict", "optimizer", "scheduler", "metrics", "prep
 _OPTIONS = ("scheduler_interval", "micro_batch_size")
 # What PythonArguments.java saves in place of a secret.
 _MASK = "*********"
-
-
-def seed_all(key: int, device: torch.device) -> None:
-    """Seeds the global generators of PyTorch, Python and NumPy."""
-    key &= (1 << 63) - 1
-    if device.type == "cpu":
-        torch.default_generator.manual_seed(key)  # torch.manual_seed takes 50 times as long
-    else:
-        torch.manual_seed(key)
-    random.seed(key)
-    np.random.seed(key >> 31)
 
 
 @dataclass(frozen=True)
@@ -72,23 +62,14 @@ class Definition:
         return self.at_once(batch_size)
 
     @staticmethod
-    def build(reference: str, content: bytes, arguments: list[str], seed: int, run: Run | None = None) -> "Definition":
+    def build(
+        reference: str, content: bytes, arguments: list[str], seed: int, run: Run | None = None, *, on_gpu: bool = False
+    ) -> "Definition":
         """Builds the model of a PythonCode.java. The same seed gives the same initial values."""
-        cpu = torch.device("cpu")
-        seed_all(seed, cpu)
-        outer = BUILDING.set(run)
-        try:
-            if reference.endswith(".pkl"):
-                parts = pickle.loads(content)
-            else:
-                function = _function(reference, content)
-                seed_all(seed, cpu)
-                parts = function(**dict(map(_keyword, arguments)))
-        finally:
-            BUILDING.reset(outer)
-        _check(reference, parts)
-        adapter = parts.get("adapter") or Adapter()
-        module = adapter.build(adapter.from_blueprint(run.blueprint) if run and run.blueprint else parts["model"])
+        with flash.replaced(unless_available=on_gpu) if run and run.has_flash_attention else nullcontext():
+            parts = _parts(reference, content, arguments, seed, run)
+            adapter = parts.get("adapter") or Adapter()
+            module = adapter.build(adapter.from_blueprint(run.blueprint) if run and run.blueprint else parts["model"])
         for name, tensor in tensors(module).items():
             if nn.parameter.is_lazy(tensor):
                 raise RejectedError(
@@ -97,6 +78,22 @@ class Definition:
         later: dict[str, Any] = {name: parts.get(name) for name in (*_PARTS[4:], *_OPTIONS)}
         later["adapter"] = adapter
         return Definition(module, parts["loss"], parts.get("predict"), parts.get("optimizer"), seed, **later)
+
+
+def _parts(reference: str, content: bytes, arguments: list[str], seed: int, run: Run | None) -> Any:
+    seed_all(seed)
+    outer = BUILDING.set(run)
+    try:
+        if reference.endswith(".pkl"):
+            parts = pickle.loads(content)
+        else:
+            function = _function(reference, content)
+            seed_all(seed)
+            parts = function(**dict(map(_keyword, arguments)))
+    finally:
+        BUILDING.reset(outer)
+    _check(reference, parts)
+    return parts
 
 
 def _check(reference: str, parts: Any) -> None:

@@ -11,7 +11,7 @@ import torch
 from torch import Tensor
 from torch.utils._pytree import tree_leaves
 
-from quorumsgd.torch.definition import seed_all
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.notes import Notes, require_own
 from quorumsgd.torch.rejection import RejectedError

@@ -37,6 +37,7 @@ class Layout(_RequiredLayout, total=False):
     hasOtherTerms: bool
     integers: list[str] | None
     blueprint: str | None
+    hasFlashAttention: bool
     derivedColumns: list[str]
     requirements: list[str]
     keepsCompiled: bool

@@ -13,10 +13,11 @@ import torch
 from torch import Tensor
 
 from quorumsgd.torch import columns, determinism, label_counts, state
-from quorumsgd.torch.definition import Definition, seed_all
+from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.embeddings import Embeddings
 from quorumsgd.torch.empty_means import EmptyMeans
 from quorumsgd.torch.extras import Extras
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.guard import WriteGuard, changed_parameter
 from quorumsgd.torch.label_counts import Balance, CrossEntropies, Term
 from quorumsgd.torch.layout import Layout
@@ -43,6 +44,7 @@ class Network:
         """`processes` run the user's `prepare`; without any, this one does."""
         self.definition = definition
         self.module = _moved(definition.module, device)
+        definition.adapter.measure()
         self.device = device
         self.label: str | None = layout["label"]
         self.ignored_label: int = -1 if (ignored := layout.get("ignoredLabel")) is None else ignored

@@ -10,7 +10,7 @@ import pyarrow as pa
 import torch
 
 from quorumsgd.torch.columns import RAGGED
-from quorumsgd.torch.definition import seed_all
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.nullable import Nullable
 from quorumsgd.torch.rejection import RejectedError

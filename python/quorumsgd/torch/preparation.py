@@ -21,7 +21,7 @@ import pyarrow as pa
 import torch
 
 from quorumsgd.torch import progress
-from quorumsgd.torch.definition import seed_all
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Prepared, Rows
 

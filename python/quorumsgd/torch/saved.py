@@ -3,7 +3,6 @@
 import json
 import math
 import os
-import random
 from typing import Any
 
 import numpy as np
@@ -13,6 +12,7 @@ from quorumsgd.errors import InvalidInputError
 from quorumsgd.torch import live_classes, migration
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
+from quorumsgd.torch.generators import kept_generators
 from quorumsgd.torch.layout import Layout
 from quorumsgd.usable import Files, files_in, locate
 
@@ -63,14 +63,8 @@ def restore_definition(files: Files) -> Definition:
     code, layout = saved["code"], saved["layout"]
     content = files.read("model.pkl") if code.endswith(".pkl") else files.read("model.py") if ".py:" in code else b""
     weights = _weights(files, layout)
-    generators = random.getstate(), np.random.get_state(), torch.get_rng_state()
-    try:
-        with live_classes.restored():
-            definition = Definition.build(code, content, saved["arguments"], layout["seed"], Run.of(layout))
-    finally:
-        random.setstate(generators[0])
-        np.random.set_state(generators[1])
-        torch.set_rng_state(generators[2])
+    with kept_generators(), live_classes.restored():
+        definition = Definition.build(code, content, saved["arguments"], layout["seed"], Run.of(layout))
     module = definition.module
     require_layout(module, layout)
     found = tensors(module)

@@ -9,8 +9,8 @@ import torch
 from torch import Tensor
 from torch.optim import Optimizer
 
-from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.files import VectorFile
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.nested_optimizers import members
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.optimizer import create, is_plain

@@ -11,15 +11,16 @@ from torch import Tensor, nn
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
-_PRECISIONS = {"float32": None, "bfloat16": torch.bfloat16, "float16": torch.float16}
+PRECISIONS = {"float32": None, "bfloat16": torch.bfloat16, "float16": torch.float16}
 
 
 class Run(NamedTuple):
     """What is known of the run for which a model is built. Its fields are those of Layout.java."""
 
     shapes: Mapping[str, Sequence[int]] | None = None
-    # Only for a module whose trained values follow.
+    # The next two are only for a module whose trained values follow.
     blueprint: str | None = None
+    has_flash_attention: bool = False
     skips_recognition: bool = False
     zero_batch_index: bool = False
     ignores_sft_arguments: bool = False
@@ -29,7 +30,8 @@ class Run(NamedTuple):
     @staticmethod
     def of(layout: Mapping[str, Any]) -> "Run":
         """Takes a layout, or the part of it that is known before a trial."""
-        flags = "skipsRecognition", "zeroBatchIndex", "ignoresSftArguments", "plainTexts", "cutsPromptEnd"
+        flags = ["hasFlashAttention", "skipsRecognition", "zeroBatchIndex", "ignoresSftArguments"]
+        flags += ["plainTexts", "cutsPromptEnd"]
         return Run(layout.get("shapes"), layout.get("blueprint"), *(bool(layout.get(name)) for name in flags))
 
 
@@ -95,6 +97,9 @@ class Adapter:
     def adopt(self, module: nn.Module) -> None:
         """Does to a newly built module what the trainer would do before training."""
 
+    def measure(self) -> None:
+        """Is called when that module is on its device, before any minibatch is prepared."""
+
     def settings(self, module: nn.Module) -> dict[str, Any]:
         """Returns the values of keys that the user leaves open, for ModelSettings.java."""
         return {"values": {}, "steps": {}}
@@ -159,11 +164,11 @@ def uncompiled(module: Any) -> Any:
 
 
 def checked_precision(precision: str) -> str:
-    if precision not in _PRECISIONS:
+    if precision not in PRECISIONS:
         raise RejectedError("precision", precision, "float32, bfloat16 or float16")
     return precision
 
 
 def autocast(precision: str, rows: Rows) -> Any:
-    dtype = _PRECISIONS[precision]
+    dtype = PRECISIONS[precision]
     return torch.autocast(rows.device.type, dtype) if dtype else contextlib.nullcontext()

@@ -50,7 +50,7 @@ class Building:
         given = reference, content, arguments, seed, Run.of(run)
         if self._build is None or self._build.args != given:
             self._forget()
-        self._build = partial(Definition.build, *given)
+        self._build = partial(Definition.build, *given, on_gpu=self._vectors.device.type != "cpu")
 
     def _forget(self) -> None:
         for name in ("definition", "network", "stepper"):
@@ -92,10 +92,14 @@ class Building:
         assert self._build is not None
         return vars(self).pop("definition", None) or self._build()
 
-    def trial(self, sample: bytes, batch_size: int, label: str, shapes: dict[str, list[int]]) -> Findings:
+    def trial(
+        self, sample: bytes, batch_size: int, label: str, shapes: dict[str, list[int]], largest: bytes | None = None
+    ) -> Findings:
+        """`largest` has the rows that need the most memory, if they differ in size."""
         rows, device = Table().add(sample), self._vectors.device
+        heaviest = memory.heaviest(largest, sample, batch_size)
         self.network, findings = on_device.run(
-            lambda build: trial.run(build, device, rows, batch_size, label, shapes, self.processes),
+            lambda build: trial.run(build, device, rows, batch_size, label, shapes, self.processes, heaviest),
             lambda: self._tried(self._unused_definition()),
             device,
             batch_size,

@@ -17,6 +17,7 @@ from torch.utils._pytree import tree_leaves
 from quorumsgd.torch import (
     determinism,
     evaluation,
+    flash,
     loss_scale,
     optimizer,
     predictions,
@@ -24,8 +25,9 @@ from quorumsgd.torch import (
     traits,
 )
 from quorumsgd.torch.adapters.base import NoPredictionError
-from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, seed_all, tensors
+from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, tensors
 from quorumsgd.torch.files import VectorFile
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.layout import Described, Findings, Layout
 from quorumsgd.torch.momentum import momentum_gain
 from quorumsgd.torch.network import Network
@@ -56,8 +58,9 @@ def run(
     label: str,
     shapes: dict[str, list[int]] | None = None,
     processes: int = 0,
+    heaviest: pa.RecordBatch | None = None,
 ) -> tuple[Network, Findings]:
-    """Returns the network, with its initial values, and the findings."""
+    """Returns the network, with its initial values, and the findings. `heaviest` is only for measuring memory."""
     half = max(1, len(sample) // 2)
     batches = [sample.take([(first + row % half) % len(sample) for row in range(batch_size)]) for first in (0, half)]
     first = build()
@@ -103,22 +106,25 @@ def run(
     changed = state.differing(unsaved, state.unsaved(module))
     reproducible &= not changed or state.same_bits(expected, _outputs(network, batches[1], position.reset(), buffers))
     of_loss = fingerprint.of_loss(network, sample, batch_size, label, position, reference.buffers, gradient)
+    if heaviest is not None:
+        _gradient(network, network.minibatch(heaviest), position.reset(reference.start), reference.buffers, gradient)
     del gradient
     network.load(position.reset(), buffers, training=False)
     means.require_separate_rows(network, sample, batch_size)
     labels.describe_predictions(network, batches[0], label, layout)
     layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
+    layout["hasFlashAttention"] = flash.is_used(module)
     if definition.adapter.has_columns(definition.predict):
         layout["derivedColumns"] = list(definition.adapter.derived_columns)
     evaluation.sums(network, sample, batch_size, 0, parts := Notes())
     names, metrics = list(parts.take()), evaluation.early_metrics(network, sample, batch_size, 0)
     if twice := metrics.keys() & names:
         raise RejectedError("name of a metric", min(twice), "another one than that of a part of the loss")
-    worker_bytes = memory.peak_bytes() + memory.preparing_bytes(network, batches[0], processes)
+    worker_bytes = memory.peak_bytes() + memory.preparing_bytes(network, heaviest or batches[0], processes)
     has_metrics = definition.metrics is not None or definition.adapter.has_metrics
     optimizer_name, rate = (stepper.name, stepper.first_rate) if stepper else (None, 0)
     optimizer_floats = sum(map(len, stepper.parts())) if stepper else 0
-    gain = momentum_gain(stepper.optimizer) if stepper else None  # Its scheduler may have set the momentum.
+    gain = momentum_gain(stepper.optimizer) if stepper else None
     del reference, stepper  # The next step needs their memory.
     found = traits.of(network, position) | {"momentumGain": gain}
     network.load(position.reset(), buffers, training=True)

@@ -7,7 +7,7 @@ import pyarrow as pa
 import torch
 from torch import Tensor
 
-from quorumsgd.torch.definition import seed_all
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.label_counts import KEY, Term
 from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.network import Network

@@ -39,6 +39,15 @@ def size(definition: Definition, device: torch.device) -> dict[str, Any]:
     }
 
 
+def heaviest(largest: bytes | None, sample: bytes, batch_size: int) -> pa.RecordBatch | None:
+    """Returns a minibatch that begins with the largest rows, if there are any. Ordinary ones fill it."""
+    if largest is None:
+        return None
+    first, usual = (pa.ipc.open_stream(each).read_all() for each in (largest, sample))
+    places = [row if row < len(first) else len(first) + row % len(usual) for row in range(batch_size)]
+    return pa.concat_tables([first, usual]).take(places).combine_chunks().to_batches()[0] if len(first) else None
+
+
 def preparing_bytes(network: Network, batch: pa.RecordBatch, processes: int) -> int:
     """Estimates the preparing processes, each with the copies of a minibatch that are made and sent at one time."""
     if not network.preparer:

@@ -10,9 +10,10 @@ from typing import Any
 
 import torch
 from torch import Tensor, nn
+from torch.nn.functional import cross_entropy
 from torch.utils.checkpoint import checkpoint
 
-from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, current_run
+from quorumsgd.torch.adapters.base import BUILDING, Adapter, autocast, checked_precision, current_run
 from quorumsgd.torch.adapters.huggingface import (
     arguments,
     checkpoints,
@@ -76,6 +77,8 @@ def from_transformers(
         Single training arguments such as weight_decay or packing, the tokenizer's options such as max_length, and
         max_new_tokens.
     """
+    if BUILDING.get() is None:
+        _require_versions()
     known = _options_of(tokenizer, keywords)
     options = {name: value for name, value in keywords.items() if name in known}
     others = {name: value for name, value in keywords.items() if name not in options}
@@ -96,6 +99,16 @@ def from_transformers(
     )
     functions = ("model", "prepare", "loss", "predict", "optimizer", "scheduler")
     return {name: getattr(adapter, name) for name in functions} | {"adapter": adapter}
+
+
+def _require_versions() -> None:
+    """A stored model only predicts, which it still does with the versions that it was trained with."""
+    import transformers
+    from packaging.version import Version
+
+    for name, library, oldest in (("Transformers", transformers, "5.0"), ("PyTorch", torch, "2.4")):
+        if Version(Version(library.__version__).base_version) < Version(oldest):
+            raise RejectedError(f"version of {name}", library.__version__, f"{oldest} or newer for from_transformers")
 
 
 def _options_of(tokenizer: Any, keywords: Mapping[str, Any]) -> set[str]:
@@ -163,7 +176,6 @@ class HuggingFaceAdapter(Adapter):
         inputs = [self._args.dataset_text_field] if inputs == ["text"] else inputs
         processor = _configured(processor, self._args, options)
         self._source = Source(processor, inputs, labels, collator, options, self.run, self._args)
-        self._precision = "bfloat16" if self._args.bf16 else "float16" if self._args.fp16 else "float32"
         self.label = labels[0] if labels else None
         self._refusal: RejectedError | None = None
         if self._args.gradient_accumulation_steps > 1:
@@ -206,6 +218,9 @@ class HuggingFaceAdapter(Adapter):
             self._args.enable_checkpointing(head)
         module.train()  # from_pretrained has chosen evaluation mode, and not the user.
 
+    def measure(self) -> None:
+        self._task.measure()
+
     @cached_property
     def _task(self) -> Task:
         """Is needed only if `prepare` is called before any module has been built."""
@@ -215,6 +230,7 @@ class HuggingFaceAdapter(Adapter):
         return task
 
     def settings(self, module: nn.Module) -> dict[str, Any]:
+        _require_versions()
         trained = sum(each.numel() for each in module.parameters() if each.requires_grad)
         return {**self._args.settings(), "fineTuned": trained}
 
@@ -277,17 +293,19 @@ class HuggingFaceAdapter(Adapter):
             outputs = module(**tokens, **self._task.forward_options)
         if not self._args.label_smoothing_factor:
             return outputs.loss
-        from transformers.trainer_pt_utils import LabelSmoother
-
-        smoother, count = LabelSmoother(self._args.label_smoothing_factor), max(1, self._task.count(tokens))
-        return smoother({"logits": outputs.logits.float()}, tokens["labels"], self._task.shifts_labels, count)
+        logits, labels = outputs.logits.float(), tokens["labels"]
+        if self._task.shifts_labels:
+            logits, labels = logits[..., :-1, :], labels[..., 1:]
+        smoothing = self._args.label_smoothing_factor
+        total = cross_entropy(logits.flatten(0, -2), labels.flatten(), reduction="sum", label_smoothing=smoothing)
+        return total / max(1, self._task.count(tokens))
 
     def _computing(self, module: Any, rows: Rows) -> Any:
         if isinstance(rows, Rows) and rows.device.type == "cuda":  # A user may call predict with a dict.
             experts.allow_any_alignment(module)
             if self._args.tf32 is not None:  # also for the backward pass
                 torch.backends.cuda.matmul.allow_tf32 = torch.backends.cudnn.allow_tf32 = bool(self._args.tf32)
-        return autocast(self._precision, rows)
+        return autocast(self._args.precision, rows)
 
     def classes(self, rows: Rows, label: str) -> Tensor | None:
         numbers = self._task.classes(rows, label)
@@ -327,4 +345,5 @@ class HuggingFaceAdapter(Adapter):
         return module
 
     def save_pretrained(self, module: nn.Module, path: str, *, merge: bool) -> None:
+        _require_versions()
         saving.save(module, self._source.processor, path, self._task.made_up_inputs, self._model, merge=merge)

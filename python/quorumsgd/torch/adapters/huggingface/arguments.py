@@ -28,7 +28,7 @@ HONOURED: dict[str, Any] = {
     "lr_scheduler_kwargs": None,
     "warmup_steps": 0,
     "warmup_ratio": None,
-    "optim": "adamw_torch_fused" if torch.__version__ >= "2.4" else "adamw_torch",  # earlier ones fuse only on a GPU
+    "optim": "adamw_torch_fused",
     "optim_args": None,
     "weight_decay": 0,
     "adam_beta1": 0.9,
@@ -183,6 +183,10 @@ class Arguments(SimpleNamespace):
     @property
     def has_sft_config(self) -> bool:
         return hasattr(self, "max_length")
+
+    @property
+    def precision(self) -> str:
+        return "bfloat16" if self.bf16 else "float16" if self.fp16 else "float32"
 
     def tokenizer_options(self) -> dict[str, Any]:
         """Returns what an SFTConfig asks of the tokenizer."""

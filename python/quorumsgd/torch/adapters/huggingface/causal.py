@@ -4,6 +4,8 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Any
 
+from quorumsgd.torch import flash
+from quorumsgd.torch.adapters.base import PRECISIONS, uncompiled
 from quorumsgd.torch.adapters.huggingface import chat, experts, generation, packing, reading
 from quorumsgd.torch.adapters.huggingface.continuation import Continuation, Text, marks, unpadded
 from quorumsgd.torch.adapters.huggingface.reading import IGNORED
@@ -33,18 +35,21 @@ class CausalLanguage(Continuation):
         self._splits_all = bool(self._args.packing) and self._args.packing_strategy == "bfd_split"
         is_cut = source.options.keys() & {"max_length", "truncation"} or self._pads_fully or self._args.truncation_mode
         self._splits_texts = self._splits_all or not (is_cut or self.is_plain)
+        self._has_flash_attention = False
+        # The module whose packing is still to be tried.
+        self._untried: Any = None
 
     def adopt(self, module: Any, head: Any) -> None:
         self.forward_options = experts.balance(head, self._args.router_aux_loss_coef)
+        self._has_flash_attention = flash.is_used(head)
         if self.is_plain:
             return
-        if packing.is_packing(self._collator) and not packing.separates_rows(module, head.config):
-            self._collator = None
         if getattr(self._collator, "__name__", type(self._collator).__name__) in _STACKING:
             self._collator = None
         # The loss that balances experts would count the padding of packed sequences.
         balances = self.forward_options.get("output_router_logits", experts.has_router_logits(head))
-        self._packs = self._packs and not balances and packing.separates_rows(module, head.config)
+        self._packs = self._packs and not balances
+        self._untried = uncompiled(module) if self._packs or packing.is_packing(self._collator) else None
         generation.stop_at(head, self.template.end_token)
         if hasattr(self._collator, "mlm") and self.tokenizer.pad_token_id == self.tokenizer.eos_token_id:
             self.warn("The collator takes the end token for padding, so the model does not learn to stop. Leave it out")
@@ -54,11 +59,23 @@ class CausalLanguage(Continuation):
                 " Raise the batch size, or state num_train_epochs"
             )
 
+    def measure(self) -> None:
+        module, self._untried = self._untried, None
+        collate, dtype = self._collator or partial(self._pack, packing.TRIED_LENGTH), PRECISIONS[self._args.precision]
+        if module is not None and not packing.equals_padding(module, collate, self.shared_vocabulary(), dtype):
+            self._packs, self._collator = False, None
+
+    def batch(self, rows: Rows) -> dict[str, Any]:
+        self.measure()  # if the user calls `prepare` outside of a run
+        return super().batch(rows)
+
     def collate(self, examples: list[Example]) -> Mapping[str, Any]:
         if not self._packs:
             return (self._collator or self.collator())(examples)
-        length = self.source.options.get("max_length") or min(self.limit, _PACKED_TOKENS)
-        length = ENDLESS if packing.has_flash_attention(self.config) else length
+        return self._pack(self.source.options.get("max_length") or min(self.limit, _PACKED_TOKENS), examples)
+
+    def _pack(self, length: int, examples: list[Example]) -> Mapping[str, Any]:
+        length = ENDLESS if self._has_flash_attention else length  # It takes packed rows only as a single sequence.
         return packing.pack(examples, length, self.tokenizer.pad_token_id, self.options.get("pad_to_multiple_of"))
 
     def examples(self, rows: Rows) -> list[Example]:
@@ -141,6 +158,7 @@ class CausalLanguage(Continuation):
 
     def _answered(self, asked: chat.Conversation, answers: list[chat.Turn]) -> Example:
         conversation = asked.with_turns(asked.turns + answers)
+        self.template.require_tool_calls(conversation)
         if self._args.assistant_only_loss:
             tokens, counts = self.template.answered(conversation)
         else:

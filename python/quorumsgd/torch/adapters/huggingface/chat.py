@@ -106,6 +106,23 @@ class Template:
                 is_own[begin:end] = [True] * (end - begin)
         return tokens, is_own
 
+    def require_tool_calls(self, conversation: Conversation) -> None:
+        """Refuses a conversation whose text stays the same without a turn's last call, which would not be learnt."""
+        calling = [(index, turn) for index, turn in enumerate(conversation.turns) if turn.get("tool_calls")]
+        text = calling and self._render(conversation, chat_template=self._for_training)
+        for index, turn in calling:
+            fewer = {name: each for name, each in turn.items() if name != "tool_calls"}
+            if isinstance(calls := turn["tool_calls"], list) and len(calls) > 1:
+                fewer["tool_calls"] = calls[:-1]
+            other = conversation.with_turns([*conversation.turns[:index], fewer, *conversation.turns[index + 1 :]])
+            try:
+                is_dropped = self._render(other, chat_template=self._for_training) == text
+            except RejectedError:  # The template misses the call.
+                is_dropped = False
+            if is_dropped:
+                expected = "a chat template that writes all its tool_calls; set tokenizer.chat_template"
+                raise reading.invalid("turn", conversation.column, turn, expected)
+
     def prompt_length(self, prompt: Conversation, tokens: list[int]) -> int:
         """Returns how many tokens of a conversation belong to its first turns."""
         text = self._render(prompt, chat_template=self._for_training, add_generation_prompt=True)

@@ -11,6 +11,8 @@ import torch
 from torch import Tensor, nn
 from torch.utils._pytree import tree_map_only
 
+from quorumsgd.torch import flash
+
 _SHORT = (torch.float16, torch.bfloat16)
 
 
@@ -111,7 +113,7 @@ def from_blueprint(text: str) -> Any:
     with tempfile.TemporaryDirectory() as directory:
         Path(directory, "config.json").write_text(described["config"], encoding="utf-8")
         config = kind.config_class.from_pretrained(directory, attn_implementation=described["attention"])
-    with no_init_weights():
+    with no_init_weights(), flash.replaced(unless_available=True):
         module = kind(config)
     module.tie_weights()
     if described["generation"]:

@@ -1,15 +1,22 @@
 """Joins the rows of a minibatch into few sequences, in which each row attends only to itself."""
 
 import math
+from collections.abc import Mapping
+from contextlib import nullcontext
 from typing import Any
 
 import torch
 from torch import Tensor
 
 from quorumsgd.torch.adapters.huggingface.reading import IGNORED
-from quorumsgd.torch.adapters.huggingface.task import Example
+from quorumsgd.torch.adapters.huggingface.task import Collator, Example
 
-_PROBED = 4
+# The lengths of the made-up rows on which packing is tried. The last one always follows another.
+_TRIED = 7, 6, 5, 4
+# It holds two of those rows.
+TRIED_LENGTH = 12
+# The relative error of logits that rounding explains, by the type of the products. TF32 rounds as float16 does.
+_TOLERANCES = {torch.float32: 1e-4, torch.float16: 8e-3, torch.bfloat16: 6e-2}
 
 
 def pack(examples: list[Example], length: int, pad_token: int, multiple: int | None) -> dict[str, Tensor]:
@@ -39,31 +46,64 @@ def is_packing(collator: Any) -> bool:
     return "Flattening" in type(collator).__name__ or bool(getattr(collator, "padding_free", False))
 
 
-def has_flash_attention(config: Any) -> bool:
-    """It takes packed rows only as a single sequence, and does not run on a CPU."""
-    return "flash" in (config.get_text_config()._attn_implementation or "")
+def equals_padding(module: Any, collate: Collator, vocabulary: int, dtype: torch.dtype | None) -> bool:
+    """Returns whether the module, on its device and with its attention, computes packed rows as it does padded ones.
+
+    Recurrent layers, ALiBi and the flash attention of some families ignore the borders, and RoBERTa counts its
+    positions in another way. `dtype` is that of autocast.
+    """
+    drawn = torch.randint(vocabulary, (len(_TRIED), max(_TRIED)), generator=torch.Generator().manual_seed(0))
+    mask = torch.arange(max(_TRIED)) < torch.tensor(_TRIED)[:, None]
+    rows = [each[:length].tolist() for each, length in zip(drawn, _TRIED, strict=True)]
+    modes = {part: part.training for part in module.modules()}
+    try:
+        module.eval()
+        packed = collate([{"input_ids": each, "labels": each} for each in rows])
+        places = [_places(each, packed["input_ids"].flatten().tolist()) for each in rows]
+        with torch.no_grad():
+            expected = _logits(module, {"input_ids": drawn, "attention_mask": mask.long()}, dtype)[mask.flatten()]
+        found, read = _logits_and_sources(module, packed, dtype, places[-1])
+        distance = (found[[place for each in places for place in each]] - expected).norm()
+        return bool(read and read <= set(places[-1]) and distance <= _tolerance(module, dtype) * expected.norm())
+    except torch.cuda.OutOfMemoryError:
+        raise
+    except Exception:  # Padding suits every model.
+        return False
+    finally:
+        for part, training in modes.items():
+            part.training = training
 
 
-def separates_rows(module: Any, config: Any) -> bool:
-    """Returns whether a packed row depends on no other. Recurrent layers, convolutions and ALiBi ignore the borders."""
-    if has_flash_attention(config):
-        layers = getattr(config.get_text_config(), "layer_types", None) or ()
-        return set(layers) <= {"full_attention", "sliding_attention"}
+def _tolerance(module: Any, dtype: torch.dtype | None) -> float:
+    least = torch.float32 if torch.get_float32_matmul_precision() == "highest" else torch.float16
+    return max(_TOLERANCES.get(each, 0) for each in {least, dtype or least, *(x.dtype for x in module.parameters())})
+
+
+def _places(row: list[int], tokens: list[int]) -> list[int]:
+    begin = next(each for each in range(len(tokens)) if tokens[each : each + len(row)] == row)
+    return list(range(begin, begin + len(row)))
+
+
+def _logits(module: Any, tokens: Mapping[str, Any], dtype: torch.dtype | None) -> Tensor:
+    """Returns one row for each token. Some models mask logits with -inf."""
+    device = next(module.parameters()).device
+    inputs = {name: x.to(device) if isinstance(x, Tensor) else x for name, x in tokens.items() if name != "labels"}
+    with torch.autocast(device.type, dtype) if dtype else nullcontext():
+        logits: Tensor = module(**inputs).logits
+    return logits.flatten(0, 1).float().nan_to_num(math.nan, 0, 0)
+
+
+def _logits_and_sources(
+    module: Any, tokens: Mapping[str, Any], dtype: torch.dtype | None, places: list[int]
+) -> tuple[Tensor, set[int]]:
+    """Also returns the tokens on which the logits of some places depend. Rounding could hide a weak dependence."""
     inputs: list[Tensor] = []
 
     def watch(part: Any, arguments: Any, embedded: Tensor) -> Tensor:
         inputs.append(embedded.detach().requires_grad_())
         return inputs[-1].clone()
 
-    positions = torch.arange(2 * _PROBED, device=next(module.parameters()).device)[None]
-    modes = {part: part.training for part in module.modules()}
-    try:
-        with module.eval().get_input_embeddings().register_forward_hook(watch), torch.enable_grad():
-            logits = module(input_ids=positions, position_ids=positions % _PROBED).logits
-            (gradient,) = torch.autograd.grad(logits[0, _PROBED:].float().logsumexp(1).sum(), inputs[0])
-        return bool(gradient[0, _PROBED:].any() and not gradient[0, :_PROBED].any())
-    except Exception:  # Padding suits every model.
-        return False
-    finally:
-        for part, training in modes.items():
-            part.training = training
+    with module.get_input_embeddings().register_forward_hook(watch), torch.enable_grad():
+        logits = _logits(module, tokens, dtype)
+        (gradient,) = torch.autograd.grad(logits[places].logsumexp(1).sum(), inputs[0])
+    return logits.detach(), set(gradient.flatten(0, 1).any(1).nonzero().flatten().tolist())

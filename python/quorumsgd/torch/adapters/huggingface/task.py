@@ -64,6 +64,9 @@ class Task:
     def adopt(self, module: Any, head: Any) -> None:
         """Prepares a newly built module. `head` is the model inside its wrappers."""
 
+    def measure(self) -> None:
+        """Decides what depends on how the adopted module computes on its device."""
+
     def warn(self, warning: str) -> None:
         """The run shows the warnings of its trial."""
         if warning not in self.warnings:
@@ -163,10 +166,14 @@ class Task:
     def columns(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
         return self.predict(module, rows, briefly=briefly)
 
+    def shared_vocabulary(self) -> int:
+        """Returns the number of tokens that both the model and the tokenizer have."""
+        size: int = self.config.get_text_config().vocab_size
+        return min(size, len(self.tokenizer)) if hasattr(self.tokenizer, "__len__") else size
+
     def made_up_inputs(self) -> list[dict[str, Tensor]]:
         """Returns a few rows with tokens from the whole vocabulary, of which the last may have been added."""
-        size = self.config.get_text_config().vocab_size
-        size = min(size, len(self.tokenizer)) if hasattr(self.tokenizer, "__len__") else size
+        size = self.shared_vocabulary()
         drawn = torch.randint(size, (3, 8), generator=torch.Generator().manual_seed(0))
         rows = torch.cat([drawn, torch.arange(size - 8, size).clamp(min=0)[None]])
         if self.config.is_encoder_decoder:  # Its classifiers read the end token, and need as many in each row.

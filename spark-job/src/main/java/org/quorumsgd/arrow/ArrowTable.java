@@ -55,12 +55,13 @@ public final class ArrowTable {
         }
     }
 
+    /** The counts hold rows, which may be large, so only their sum reaches the driver. */
     private static RowCounts count(KeyedRows rows) {
         return TaskErrors.unwrapped(() -> rows.keyed()
                 .queryExecution()
                 .toRdd()
                 .toJavaRDD()
-                .aggregate(new RowCounts(new ArrayShapes(rows.schema())), RowCounts::add, RowCounts::plus));
+                .treeAggregate(new RowCounts(rows.schema()), RowCounts::add, RowCounts::plus, 2, true));
     }
 
     public StructType schema() {
@@ -101,11 +102,21 @@ public final class ArrowTable {
 
     /** Returns a few training rows as an Arrow stream; they depend only on the table's values. */
     public byte[] sample() {
+        return stream(counts.sample.values().stream());
+    }
+
+    /** Does the same for the training rows that need the most memory. There are none if all rows have the same size. */
+    public byte[] largest() {
+        int least = counts.sample.values().stream()
+                .mapToInt(row -> row.length)
+                .min()
+                .orElseThrow();
+        return stream(counts.largest.rows().filter(row -> row.length > least));
+    }
+
+    private byte[] stream(Stream<byte[]> values) {
         return ArrowOutput.bytes(
-                schema(),
-                counts.sample.values().stream()
-                        .map(bytes -> KeyedRows.values(bytes, schema()))
-                        .toList());
+                schema(), values.map(bytes -> KeyedRows.values(bytes, schema())).toList());
     }
 
     public TableReading reading() {

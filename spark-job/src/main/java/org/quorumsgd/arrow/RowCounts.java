@@ -4,8 +4,9 @@ import java.io.Serializable;
 import java.util.Arrays;
 import java.util.TreeMap;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.types.StructType;
 
-/** What one pass over keyed rows finds: their numbers and size, a checksum, and the training rows with the smallest hashes. */
+/** What one pass over keyed rows finds: their numbers and size, a checksum, the training rows with the smallest hashes, and the largest. */
 final class RowCounts implements Serializable {
     private static final long serialVersionUID = 1L;
     private static final int SAMPLE = 16;
@@ -13,12 +14,14 @@ final class RowCounts implements Serializable {
     final long[] rows = new long[KeyedRows.SPLITS];
     final TreeMap<Long, byte[]> sample = new TreeMap<>();
 
+    final LargestRows largest;
     final ArrayShapes shapes;
     long bytes;
     long checksum;
 
-    RowCounts(ArrayShapes shapes) {
-        this.shapes = shapes;
+    RowCounts(StructType schema) {
+        this.largest = new LargestRows(schema);
+        this.shapes = new ArrayShapes(schema);
     }
 
     RowCounts add(InternalRow keyed) {
@@ -31,6 +34,7 @@ final class RowCounts implements Serializable {
         checksum += KeyedRows.checksum(keyed);
         if (split == KeyedRows.TRAINING) {
             offer(keyed.getLong(KeyedRows.HASH), values);
+            largest.add(keyed.getLong(KeyedRows.HASH), values);
         }
         return this;
     }
@@ -41,7 +45,7 @@ final class RowCounts implements Serializable {
         shapes.add(other.shapes);
         checksum += other.checksum;
         other.sample.forEach(this::offer);
-
+        largest.add(other.largest);
         return this;
     }
 

@@ -126,8 +126,8 @@ public record Delivery(PythonProblem problem, long step, boolean isDeterministic
     private Found here(Worker worker, Model saved, int task, int tasks) {
         HeldOutRows rows = new HeldOutRows(problem, worker);
         worker.send("require_versions", problem.trial().model().versions());
-        problem.trial().model().buildTrained(worker);
         problem.trial().findings().allowIn(worker);
+        problem.trial().model().buildTrained(worker);
         worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());
         worker.send("at_step", step);
         float[] buffers = problem.settles() ? rows.settled(saved.parameters(), saved.statistics()) : new float[0];

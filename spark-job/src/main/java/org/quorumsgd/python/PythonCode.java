@@ -79,6 +79,7 @@ public record PythonCode(String reference, byte[] content, List<String> argument
     record Run(
             @Nullable Map<String, List<Integer>> shapes,
             @Nullable String blueprint,
+            boolean hasFlashAttention,
             boolean skipsRecognition,
             boolean zeroBatchIndex,
             boolean ignoresSftArguments,
@@ -87,13 +88,24 @@ public record PythonCode(String reference, byte[] content, List<String> argument
             implements Serializable {
         /** Returns that of a model which is to be trained. */
         static Run of(Map<String, List<Integer>> shapes) {
-            return new Run(shapes, null, false, false, false, false, false);
+            return new Run(shapes, null, false, false, false, false, false, false);
         }
 
-        static Run of(Layout layout, @Nullable String blueprint) {
+        /** Returns that of an agent. */
+        static Run of(Layout layout) {
+            return of(layout, null, false);
+        }
+
+        /** Returns that of a model which is only to be restored. */
+        static Run ofTrained(Layout layout) {
+            return of(layout, layout.blueprint(), layout.hasFlashAttention());
+        }
+
+        private static Run of(Layout layout, @Nullable String blueprint, boolean hasFlashAttention) {
             return new Run(
                     layout.shapes(),
                     blueprint,
+                    hasFlashAttention,
                     layout.skipsRecognition(),
                     layout.zeroBatchIndex(),
                     layout.ignoresSftArguments(),

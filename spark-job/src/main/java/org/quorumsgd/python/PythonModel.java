@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.sql.types.StructType;
-import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.PythonArguments;
@@ -73,16 +72,16 @@ public record PythonModel(
     }
 
     void build(Worker worker) {
-        build(worker, null);
+        build(worker, PythonCode.Run.of(layout));
     }
 
     /** Lets a worker build a model that is only to be restored, which may not need the files that it began with. */
     void buildTrained(Worker worker) {
-        build(worker, layout.blueprint());
+        build(worker, PythonCode.Run.ofTrained(layout));
     }
 
-    private void build(Worker worker, @Nullable String blueprint) {
-        code.sendTo(worker, layout.seed(), PythonCode.Run.of(layout, blueprint));
+    private void build(Worker worker, PythonCode.Run run) {
+        code.sendTo(worker, layout.seed(), run);
         worker.send("adopt", layout);
     }
 

@@ -48,8 +48,8 @@ final class PythonObjective implements Objective {
         this.residence = new WorkerResidence(
                 worker, problem.usesOwnOptimiser(), problem.trial().findings(), configuration);
         this.streams = new RandomStreams(configuration.value(Keys.SEED));
-        problem.trial().model().open(worker);
         problem.trial().findings().allowIn(worker);
+        problem.trial().model().open(worker);
         worker.send(
                 "plan",
                 problem.scheduler().steps(),

@@ -108,7 +108,7 @@ public record Trial(
             return prepares || hasParts;
         }
 
-        /** Tells a worker what the trial has had to allow. */
+        /** Tells a worker what the trial has had to allow, before it builds the model. */
         void allowIn(Worker worker) {
             if (nondeterministic != null) {
                 worker.send("give_up_determinism");
@@ -170,6 +170,7 @@ public record Trial(
             ArrowTable table,
             ModelSize.Admission admission) {
         byte[] sample = table.sample();
+        byte[] largest = table.largest();
         StructType schema = table.schema();
         PythonCode.Run run = PythonCode.Run.of(table.shapes());
         Open open = Open.of(configuration);
@@ -191,6 +192,7 @@ public record Trial(
                                             open,
                                             code,
                                             sample,
+                                            largest,
                                             schema,
                                             run,
                                             groups,
@@ -256,6 +258,7 @@ public record Trial(
             Open open,
             PythonCode code,
             byte[] sample,
+            byte[] largest,
             StructType schema,
             PythonCode.Run run,
             List<Integer> groups,
@@ -274,7 +277,13 @@ public record Trial(
         Machine machine = Machine.here();
         admission.check(size, machine);
         Findings findings = worker.ask(
-                Findings.class, "trial", sample, batchSize, configuration.value(Keys.DATA_LABEL_COLUMN), run.shapes());
+                Findings.class,
+                "trial",
+                sample,
+                batchSize,
+                configuration.value(Keys.DATA_LABEL_COLUMN),
+                run.shapes(),
+                largest);
         StructType predictions = findings.predicts
                 ? ArrowInput.schema(worker.ask(byte[].class, "predict", sample, batchSize, null))
                 : new StructType();

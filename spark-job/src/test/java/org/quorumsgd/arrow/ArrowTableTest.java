@@ -6,7 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
+import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.Configuration;
@@ -32,5 +39,33 @@ final class ArrowTableTest {
                     .hasMessage("Invalid value of column price in data.test-path: 14.9 (expected a whole number of the"
                             + " type bigint, as in the training rows; data.split-column gives all rows one type)");
         }
+    }
+
+    @Test
+    void theLargestRowsHaveTheLongestValueOfEachColumnInAnyOrderOfTheTable(@TempDir Path directory) throws IOException {
+        List<String> rows = new ArrayList<>(IntStream.range(0, 500)
+                .mapToObj(row -> "s".repeat(1 + row) + "," + "t".repeat(row == 7 ? 90 : 1) + ",0")
+                .toList());
+        try (SparkSession session = Sources.session()) {
+            List<UnsafeRow> largest = largest(session, directory.resolve("sorted.csv"), rows);
+            Collections.shuffle(rows, new Random(1));
+
+            assertThat(largest(session, directory.resolve("shuffled.csv"), rows))
+                    .isEqualTo(largest);
+            assertThat(largest).hasSizeBetween(16, 17);
+            assertThat(largest.get(0).getString(1)).hasSize(500);
+            assertThat(largest.get(1).getString(2)).hasSize(90);
+            assertThat(largest(session, directory.resolve("equal.csv"), List.of("a,b,0", "c,d,1")))
+                    .isEmpty();
+        }
+    }
+
+    private static List<UnsafeRow> largest(SparkSession session, Path file, List<String> rows) throws IOException {
+        Files.writeString(file, "source,target,label\n" + String.join("\n", rows));
+        ArrowTable table = new ArrowTable(
+                session,
+                Sources.configuration(file, "data { validation-fraction = 0, test-fraction = 0 }"),
+                Precedent.NONE);
+        return ArrowInput.rows(table.largest(), UnsafeProjection.create(table.schema()));
     }
 }

@@ -18,7 +18,7 @@ from PIL import Image
 
 from quorumsgd.torch import from_transformers, preparation
 from quorumsgd.torch.adapters.huggingface import arguments, padding
-from quorumsgd.torch.definition import seed_all
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.rejection import RejectedError
 
 WORDS = ["[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]", "##x", *(f"w{number}" for number in range(30))]
@@ -244,6 +244,7 @@ STEADY = {"adam_epsilon": 1e-5, "learning_rate": 3e-3}
 
 
 @pytest.mark.parametrize(("name", "lora"), [*((name, False) for name in TASKS), *with_lora("numbers", "completions")])
+@pytest.mark.oldest
 def test_one_agent_ends_with_the_parameters_of_trainer(name, lora, tmp_path):
     task = TASKS[name]
     model = task.model(tmp_path, lora=lora)
@@ -263,6 +264,7 @@ def test_one_agent_ends_with_the_parameters_of_trainer(name, lora, tmp_path):
         ("summaries", {"optim": "adafactor", "lr_scheduler_type": "polynomial", "lr_scheduler_kwargs": {"power": 2}}),
     ],
 )
+@pytest.mark.oldest
 def test_training_arguments_have_the_effect_that_they_have_in_trainer(name, stated, tmp_path):
     task, args = TASKS[name], training_arguments(tmp_path, **STEADY, **stated)
     model = task.model(tmp_path)

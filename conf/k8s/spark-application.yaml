@@ -29,6 +29,7 @@ spec:
     spark.metrics.namespace: quorum
     spark.kubernetes.driver.ownPersistentVolumeClaim: "false"
     spark.kubernetes.driver.reusePersistentVolumeClaim: "false"
+    spark.kubernetes.driver.pod.excludedFeatureSteps: org.apache.spark.deploy.k8s.features.NetworkPolicyFeatureStep
     # For GPUs (docs/gpu.md):
     #spark.quorum.gpu.required: "true"
     #spark.executor.resource.gpu.amount: "1"

@@ -32,7 +32,7 @@ def overhead_on_yarn(spark, directory):
     conf = spark.sparkContext._jsc.sc().conf()
     conf.set("spark.master", "yarn").set("spark.executor.memoryOverhead", "700m")
 
-    assert needed(5) - needed(3) > 2 * 400
+    assert needed(4.5) - needed(3) > 2 * 400
     assert spark._jvm.org.quorumsgd.resources.ClusterSize.mostOnAHost() == 2
 
 

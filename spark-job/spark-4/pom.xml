@@ -45,7 +45,7 @@
     <spark4.tags>any() | none()</spark4.tags>
     <!-- Neither the tarball nor the archive of classes, which takes longer to make than it saves a few processes. -->
     <spark4.jar-only>${core-only}</spark4.jar-only>
-    <spark4.its>JobJarIT,OtherSparkIT,OneHashIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterMode*</spark4.its>
+    <spark4.its>JobJarIT,OtherSparkIT,SubmissionIT,OneHashIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterMode*</spark4.its>
     <jvm.tests>${jvm.light-tests}</jvm.tests>
   </properties>
 

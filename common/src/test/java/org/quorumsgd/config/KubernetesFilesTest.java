@@ -166,6 +166,7 @@ final class KubernetesFilesTest {
         Map<Object, Object> settings =
                 (Map<Object, Object>) application("spark-application.yaml").get("sparkConf");
         assertThat(nightly).containsAllEntriesOf(settings);
+        assertThat(settings).containsKey("spark.kubernetes.driver.pod.excludedFeatureSteps");
     }
 
     @Test

@@ -9,6 +9,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
 import org.apache.spark.SparkEnv;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.resources.TaskCpus;
 
 /**
  * The threads of this JVM on which objectives compute, as many as Spark runs tasks here at once: gradients that are begun early
@@ -67,6 +68,6 @@ public final class ComputeThreads {
         int local = SparkContext$.MODULE$.numDriverCores(master);
         int unsaid = master.startsWith("yarn") || master.startsWith("k8s:") ? 1 : processors;
         int cores = local > 0 ? local : conf.getInt("spark.executor.cores", unsaid);
-        return Math.max(1, cores / conf.getInt("spark.task.cpus", 1));
+        return TaskCpus.of(conf).tasksOn(cores);
     }
 }

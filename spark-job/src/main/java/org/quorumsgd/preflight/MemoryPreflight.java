@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.SparkConf;
-import org.apache.spark.SparkContext$;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.ClockName;
@@ -82,13 +81,7 @@ public record MemoryPreflight(
             case DRIVER -> of(experiment, granted);
             case TASKS -> of(experiment, granted).caching(experiment, conf);
             case ONE_TASK -> of(experiment, granted.together(experiment.agents()));
-            case SHARDS ->
-                sharded(
-                        experiment,
-                        granted,
-                        granted.local()
-                                ? SparkContext$.MODULE$.numDriverCores(conf.get("spark.master", "local[*]"))
-                                : GrantedCompute.tasksAtATime(conf));
+            case SHARDS -> sharded(experiment, granted, GrantedCompute.tasksAtATime(conf));
         };
     }
 

@@ -24,6 +24,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.disk.TemporaryFile;
 import org.quorumsgd.engine.AssignedGpu;
 import org.quorumsgd.engine.SparkDefaults;
+import org.quorumsgd.resources.TaskCpus;
 
 /**
  * How executors start Python. As in pyspark, the driver chooses the executable and the executors resolve it.
@@ -68,7 +69,8 @@ public record Interpreter(
         Map<String, String> environment = new TreeMap<>();
         List<String> path = new ArrayList<>();
         int threads = configuration.value(Keys.PYTHON_THREADS);
-        environment.put(PREPARERS, Integer.toString(Math.max(1, conf.getInt("spark.task.cpus", 1) - threads)));
+        environment.put(
+                PREPARERS, Integer.toString(Math.max(1, TaskCpus.of(conf).threads() - threads)));
         if (context.isLocal()) {
             Stream.of(conf.getAllWithPrefix("spark.executorEnv."))
                     .forEach(entry -> environment.put(entry._1(), entry._2()));

@@ -76,13 +76,13 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
         if (memory.local()) {
             return new ClusterSize(1, each, false, memory.heapBytes(), memory.driverHeapBytes());
         }
-        int asked = Math.max(askedExecutors(conf), askedCores(conf) / compute.cpusAnAgent() / each);
-        int slots = Math.max(
-                Math.max(1, asked) * compute.slots(each),
-                running.stream().mapToInt(compute::slots).sum());
+        int asked = Math.max(askedExecutors(conf), localExecutors(conf));
+        long slots = Math.max(
+                (long) Math.max(1, asked) * compute.slots(each),
+                running.stream().mapToLong(compute::slots).sum());
         return new ClusterSize(
                 Math.max(1, Math.max(asked, running.size())),
-                slots,
+                (int) Math.min(Integer.MAX_VALUE, slots),
                 compute.gpus() > 0,
                 memory.heapBytes(),
                 memory.driverHeapBytes());
@@ -109,10 +109,13 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
         return asked;
     }
 
-    private static int askedCores(SparkConf conf) {
+    /** Returns the executors of a {@code local-cluster} that may take all of its cores, and otherwise 0. */
+    private static int localExecutors(SparkConf conf) {
         Matcher cluster = LOCAL_CLUSTER.matcher(conf.get("spark.master", ""));
-        return cluster.matches() && !conf.contains("spark.cores.max")
-                ? Integer.parseInt(cluster.group(1)) * Integer.parseInt(cluster.group(2))
-                : 0;
+        if (!cluster.matches() || conf.contains("spark.cores.max")) {
+            return 0;
+        }
+        int cores = Integer.parseInt(cluster.group(2));
+        return Integer.parseInt(cluster.group(1)) * (cores / Math.max(1, conf.getInt("spark.executor.cores", cores)));
     }
 }

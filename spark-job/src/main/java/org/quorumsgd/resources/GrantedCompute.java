@@ -18,8 +18,7 @@ import org.quorumsgd.config.Problems;
  * @param gpus of an executor; none in local mode
  * @param gpusAnAgent {@code spark.task.resource.gpu.amount}, 0 where it is not set
  */
-public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, int gpus, double gpusAnAgent) {
-    private static final String TASK_CPUS = "spark.task.cpus";
+public record GrantedCompute(String cores, TaskCpus cpusAnAgent, int openMpThreads, int gpus, double gpusAnAgent) {
     public static final String GPUS = "spark.executor.resource.gpu.amount";
     private static final String GPUS_AN_AGENT = "spark.task.resource.gpu.amount";
     private static final String OPENMP_THREADS = "OMP_NUM_THREADS";
@@ -32,7 +31,7 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
                 local ? localCores(master) : conf.get("spark.executor.cores", container ? "1" : "all of a worker's");
         return new GrantedCompute(
                 cores,
-                conf.getInt(TASK_CPUS, 1),
+                TaskCpus.of(conf),
                 openMpThreads(
                         local ? System.getenv(OPENMP_THREADS) : conf.get("spark.executorEnv." + OPENMP_THREADS, null)),
                 local ? 0 : conf.getInt(GPUS, 0),
@@ -45,7 +44,7 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
         int cores = granted.cores.matches("\\d{1,6}")
                 ? Integer.parseInt(granted.cores)
                 : Runtime.getRuntime().availableProcessors();
-        return Math.max(1, cores / granted.cpusAnAgent);
+        return granted.cpusAnAgent.tasksOn(cores);
     }
 
     /** {@code local} is one, {@code local[3]} or {@code local[3,1]} three, {@code local[*]} all. */
@@ -83,9 +82,9 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
 
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        if (cpusAnAgent > openMpThreads && gpus == 0) {
-            warnings.add(TASK_CPUS + " = " + cpusAnAgent + ", but an agent computes with " + OPENMP_THREADS + " = "
-                    + openMpThreads + "; the other cores are idle");
+        if (cpusAnAgent.threads() > openMpThreads && gpus == 0) {
+            warnings.add(TaskCpus.SETTING + " = " + cpusAnAgent + ", but an agent computes with " + OPENMP_THREADS
+                    + " = " + openMpThreads + "; the other cores are idle");
         }
         return warnings;
     }
@@ -97,10 +96,10 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
                 "cores",
                 String.format(
                         Locale.ROOT,
-                        "%s, %d per active agent (%s), OpenMP threads %d",
+                        "%s, %s per active agent (%s), OpenMP threads %d",
                         cores,
                         cpusAnAgent,
-                        TASK_CPUS,
+                        TaskCpus.SETTING,
                         openMpThreads));
         if (gpus > 0) {
             rows.put(

@@ -7,9 +7,14 @@ import static org.assertj.core.api.Assertions.entry;
 import java.util.List;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.agent.Place;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.engine.ComputeThreads;
+import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.resources.GrantedMemory;
 
@@ -63,6 +68,45 @@ class GrantedComputeTest {
         assertThat(GrantedCompute.of(conf.set("spark.executorEnv.OMP_NUM_THREADS", "4,2"))
                         .warnings())
                 .isEmpty();
+    }
+
+    /** Spark 4.3 divides exactly and rounds down. With doubles, 7 / 0.07 would be 99. */
+    @ParameterizedTest
+    @CsvSource({
+        "4, 0.5, 8",
+        "7, 0.07, 100",
+        "4, 1.5, 2",
+        "4, ' 2.0 ', 2",
+        "1, 0.3, 3",
+        "2, 5E-1, 4",
+        "4, 1e-9, 2147483647"
+    })
+    void aTaskMayTakeAFractionOfACore(String cores, String cpus, int tasks) {
+        SparkConf conf = yarn().set("spark.executor.cores", cores).set("spark.task.cpus", cpus);
+
+        assertThat(GrantedCompute.tasksAtATime(conf)).isEqualTo(tasks);
+        assertThat(ComputeThreads.taskSlots(conf, 64)).isEqualTo(tasks);
+        assertThat(ClusterSize.of(conf.set("spark.executor.instances", "3"), List.of())
+                        .slots())
+                .isEqualTo(Math.min(Integer.MAX_VALUE, 3L * tasks));
+    }
+
+    @Test
+    void aFractionIsShownAsItIsAndDoesNotAddUpOverExecutors() {
+        SparkConf conf =
+                new SparkConf(false).setMaster("local-cluster[4,1,1024]").set("spark.task.cpus", "0.60");
+
+        assertThat(GrantedCompute.of(conf).rows().get("cores")).contains(", 0.6 per active agent");
+        assertThat(GrantedCompute.of(conf).warnings()).isEmpty();
+        assertThat(ClusterSize.of(conf, List.of(1)).executors()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "-1", "NaN", "half", "1e100000000"})
+    void otherAmountsOfCoresAreRefused(String cpus) {
+        assertThatThrownBy(() -> GrantedCompute.of(yarn().set("spark.task.cpus", cpus)))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessage("Invalid spark.task.cpus: " + cpus + " (expected a number from 0.000000001 to 2147483647)");
     }
 
     @Test

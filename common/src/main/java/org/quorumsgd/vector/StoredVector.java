@@ -1,16 +1,27 @@
 package org.quorumsgd.vector;
 
+import java.util.function.ObjIntConsumer;
+
 /** A vector that lies elsewhere and cannot be written. Whoever asks for all its values has them fetched; its copies are on the heap. */
 public interface StoredVector extends Vector {
     /** The values of one of its {@link Slices}, in a new array. */
     float[] slice(int slice);
 
+    /** Gives every {@code stride}-th slice from {@code first} on, in a new array and with its number. A file is opened once for all of them. */
+    default void forSlices(int first, int stride, ObjIntConsumer<float[]> action) {
+        for (int slice = first; slice < Slices.count(length()); slice += stride) {
+            action.accept(slice(slice), slice);
+        }
+    }
+
     @Override
     default Vector copy() {
         float[] values = new float[length()];
-        for (int slice = 0; slice < Slices.count(length()); slice++) {
-            System.arraycopy(slice(slice), 0, values, slice * Slices.LENGTH, Slices.length(length(), slice));
-        }
+        forSlices(
+                0,
+                1,
+                (part, slice) ->
+                        System.arraycopy(part, 0, values, slice * Slices.LENGTH, Slices.length(values.length, slice)));
         return HeapVector.owning(values);
     }
 

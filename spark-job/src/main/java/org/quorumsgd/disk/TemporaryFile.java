@@ -80,7 +80,8 @@ public final class TemporaryFile implements AutoCloseable {
         }
     }
 
-    private static Path emptiestDirectory() {
+    /** Returns the one with the most room. */
+    public static Path emptiestDirectory() {
         return Collections.max(
                 directories(), Comparator.comparingLong(each -> each.toFile().getUsableSpace()));
     }

@@ -24,7 +24,7 @@ public final class AgentStateFiles {
         return write(hadoop, directory, state, () -> {});
     }
 
-    /** @param progressed is called after each slice */
+    /** @param progressed is called after each slice, and by any thread during an upload */
     public static Map<String, String> write(
             Configuration hadoop, String directory, AgentState state, Runnable progressed) throws IOException {
         Path path = new Path(directory);

@@ -18,20 +18,18 @@ import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.security.AccessControlException;
+import org.quorumsgd.disk.TemporaryFile;
 import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a whole file, so that a reader finds the old or the new content and never a part. On local disks and HDFS it is written
  * beside and renamed over, which is one step there. On object stores that would be delete, copy and delete, and a driver killed in
- * between would lose the file; there one step is to put it whole, once it lies complete on the driver's disk.
+ * between would lose the file; there one step is to put it whole, once it lies complete in Spark's local directory.
  *
  * <p>Azure's clients have neither step: a rename does not replace, and creating a file empties the old one first. There a complete copy
  * of the new content lies beside the file while it is overwritten, and {@link #open} reads that copy if a crash has left it.
  */
 final class AtomicFile {
-    /** Where to put an object is one step and to rename it none. */
-    private static final Set<String> OBJECT_STORES = Set.of("s3a", "s3", "s3n", "gs", "oss", "cosn", "obs");
-
     private static final Set<String> AZURE = Set.of("abfs", "abfss", "wasb", "wasbs", "adl");
 
     private static final Pattern UNFINISHED = Pattern.compile("\\..+\\.[0-9a-f-]{36}\\.tmp");
@@ -45,7 +43,13 @@ final class AtomicFile {
     }
 
     static void write(FileSystem fileSystem, Path file, Fence fence, RunDirectory.Content content) throws IOException {
-        replace(fileSystem, file, fence, (files, beside) -> {
+        write(fileSystem, file, fence, () -> {}, content);
+    }
+
+    /** @param uploading is called, by any thread, while the file goes to an object store */
+    static void write(FileSystem fileSystem, Path file, Fence fence, Runnable uploading, RunDirectory.Content content)
+            throws IOException {
+        replace(fileSystem, file, fence, uploading, (files, beside) -> {
             try (OutputStream out = files.create(beside, true)) {
                 content.writeTo(out);
             }
@@ -54,10 +58,15 @@ final class AtomicFile {
 
     /** Two that write the same file do not meet: each writes under a name of its own, and under a new one when it tries again. */
     static void replace(FileSystem fileSystem, Path file, Fence fence, Beside content) throws IOException {
+        replace(fileSystem, file, fence, () -> {}, content);
+    }
+
+    private static void replace(FileSystem fileSystem, Path file, Fence fence, Runnable uploading, Beside content)
+            throws IOException {
         Attempts.at(file.toString(), () -> {
             fence.check(fileSystem);
             if (isObjectStore(fileSystem)) {
-                put(fileSystem, file, fence, content);
+                put(fileSystem, file, fence, uploading, content);
                 return;
             }
             Path beside = beside(file);
@@ -114,7 +123,7 @@ final class AtomicFile {
     }
 
     static boolean isObjectStore(FileSystem fileSystem) {
-        return OBJECT_STORES.contains(fileSystem.getUri().getScheme());
+        return ObjectStores.SCHEMES.contains(fileSystem.getUri().getScheme());
     }
 
     static boolean renamesInOneStep(FileSystem fileSystem) {
@@ -152,13 +161,16 @@ final class AtomicFile {
         azure.delete(copy, false);
     }
 
-    private static void put(FileSystem store, Path file, Fence fence, Beside content) throws IOException {
+    private static void put(FileSystem store, Path file, Fence fence, Runnable uploading, Beside content)
+            throws IOException {
         FileSystem disk = PlainFileSystem.of(new Path("file:///"), store.getConf());
+        // A JVM that is shutting down may have deleted it.
+        java.nio.file.Path local = Files.createDirectories(TemporaryFile.emptiestDirectory());
         java.nio.file.Path own =
-                Files.createTempDirectory("quorum"); // Hadoop lets others read the files that it makes.
+                Files.createTempDirectory(local, "quorum"); // Hadoop lets others read the files that it makes.
         try {
             content.write(disk, new Path(own.resolve("content").toUri()));
-            ObjectUpload.put(store, own.resolve("content"), file, fence);
+            ObjectUpload.put(store, own.resolve("content"), file, fence, uploading);
         } finally {
             disk.delete(new Path(own.toUri()), true);
         }

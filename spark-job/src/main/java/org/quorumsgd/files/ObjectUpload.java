@@ -2,6 +2,7 @@ package org.quorumsgd.files;
 
 import static org.apache.hadoop.util.functional.FutureIO.awaitFuture;
 
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
@@ -13,10 +14,12 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.CommonPathCapabilities;
+import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.MultipartUploader;
 import org.apache.hadoop.fs.PartHandle;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.StreamCapabilities;
 import org.apache.hadoop.fs.UploadHandle;
 import org.apache.hadoop.io.IOUtils;
 import org.slf4j.LoggerFactory;
@@ -27,19 +30,22 @@ import org.slf4j.LoggerFactory;
  */
 final class ObjectUpload {
     private static final long PART_BYTES = 128L << 20;
+    private static final int BUFFER_BYTES = 1 << 18;
 
     private ObjectUpload() {}
 
-    static void put(FileSystem store, java.nio.file.Path content, Path file, Fence fence) throws IOException {
+    /** @param progressed is called whenever the client has taken some bytes, perhaps by its own threads */
+    static void put(FileSystem store, java.nio.file.Path content, Path file, Fence fence, Runnable progressed)
+            throws IOException {
         if (fence.equals(Fence.NONE) || !hasUploads(store, file)) {
             fence.check(store);
-            store.copyFromLocalFile(false, true, new Path(content.toUri()), file);
+            stream(store, content, file, progressed);
             return;
         }
         try (MultipartUploader uploader = store.createMultipartUploader(file).build()) {
             UploadHandle upload = awaitFuture(uploader.startUpload(file));
             try {
-                Map<Integer, PartHandle> parts = putParts(uploader, upload, content, file);
+                Map<Integer, PartHandle> parts = putParts(uploader, upload, content, file, progressed);
                 fence.check(store);
                 awaitFuture(uploader.complete(upload, file, parts));
             } catch (IOException | RuntimeException e) {
@@ -50,6 +56,44 @@ final class ObjectUpload {
                 }
                 throw e;
             }
+        }
+    }
+
+    /** Closing the stream publishes the object, so one that has failed is never closed. */
+    private static void stream(FileSystem store, java.nio.file.Path content, Path file, Runnable progressed)
+            throws IOException {
+        try (InputStream in = new Watched(content, progressed)) {
+            FSDataOutputStream out = store.create(file, true);
+            try {
+                IOUtils.copyBytes(in, out, BUFFER_BYTES);
+            } catch (IOException | RuntimeException e) {
+                if (out.hasCapability(StreamCapabilities.ABORTABLE_STREAM)) {
+                    out.abort();
+                }
+                throw e;
+            }
+            out.close();
+        }
+    }
+
+    /** S3's client rewinds only a {@link FileInputStream} when it repeats a request. */
+    private static final class Watched extends FileInputStream {
+        private final Runnable progressed;
+
+        Watched(java.nio.file.Path file, Runnable progressed) throws IOException {
+            super(file.toFile());
+            this.progressed = progressed;
+        }
+
+        @Override
+        public int read(byte[] bytes) throws IOException {
+            return read(bytes, 0, bytes.length);
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            progressed.run();
+            return super.read(bytes, offset, length);
         }
     }
 
@@ -72,13 +116,14 @@ final class ObjectUpload {
 
     /** The client sends them side by side. */
     private static Map<Integer, PartHandle> putParts(
-            MultipartUploader uploader, UploadHandle upload, java.nio.file.Path content, Path file) throws IOException {
+            MultipartUploader uploader, UploadHandle upload, java.nio.file.Path content, Path file, Runnable progressed)
+            throws IOException {
         long size = Files.size(content);
         List<InputStream> streams = new ArrayList<>();
         try {
             List<Future<?>> sent = new ArrayList<>();
             for (long begin = 0; begin == 0 || begin < size; begin += PART_BYTES) {
-                InputStream in = new java.io.FileInputStream(content.toFile()); // which the client can rewind
+                InputStream in = new Watched(content, progressed);
                 streams.add(in);
                 in.skipNBytes(begin);
                 long length = Math.min(PART_BYTES, size - begin);

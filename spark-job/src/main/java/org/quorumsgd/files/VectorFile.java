@@ -8,9 +8,11 @@ import java.nio.ByteOrder;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.function.ObjIntConsumer;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.util.functional.FutureIO;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.disk.FileVector;
@@ -52,12 +54,12 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
     /**
      * Answers with the vector's hash.
      *
-     * @param progressed is called after each slice
+     * @param progressed is called after each slice, and by any thread during an upload
      */
     static String write(FileSystem fileSystem, Path file, Fence fence, Vector vector, Runnable progressed)
             throws IOException {
         MessageDigest digest = QuorumHash.sha256();
-        AtomicFile.write(fileSystem, file, fence, out -> {
+        AtomicFile.write(fileSystem, file, fence, progressed, out -> {
             digest.reset(); // of an attempt that failed
             Npy.beginVector(out, vector.length());
             try (SliceArrays arrays = SliceArrays.open()) {
@@ -114,13 +116,39 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
 
     @Override
     public float[] slice(int slice) {
-        float[] values = new float[Slices.length(length, slice)];
-        byte[] bytes = new byte[values.length * Float.BYTES];
-        try (FSDataInputStream in = fileSystem.open(file)) {
-            in.readFully(offset + (long) slice * Slices.LENGTH * Float.BYTES, bytes);
+        try (FSDataInputStream in = opened("random")) {
+            return read(in, slice);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Override
+    public void forSlices(int first, int stride, ObjIntConsumer<float[]> action) {
+        try (FSDataInputStream in = opened(stride == 1 ? "sequential" : "random")) {
+            for (int slice = first; slice < Slices.count(length); slice += stride) {
+                action.accept(read(in, slice), slice);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Unless it expects random reads, S3's client asks for the rest of the file, and drops its connection to skip a part of that. */
+    private FSDataInputStream opened(String policy) throws IOException {
+        return FutureIO.awaitFuture(fileSystem
+                .openFile(file)
+                .opt("fs.option.openfile.read.policy", policy) // from Hadoop 3.3.5 on
+                .opt("fs.s3a.experimental.input.fadvise", policy)
+                .build());
+    }
+
+    private float[] read(FSDataInputStream in, int slice) throws IOException {
+        float[] values = new float[Slices.length(length, slice)];
+        byte[] bytes = new byte[values.length * Float.BYTES];
+        in.seek(offset
+                + (long) slice * Slices.LENGTH * Float.BYTES); // A read at a position may make a request of its own.
+        in.readFully(bytes);
         ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(values);
         return values;
     }

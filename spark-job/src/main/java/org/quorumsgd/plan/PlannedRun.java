@@ -14,6 +14,7 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.files.ObjectStores;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnbegunRun;
 import org.quorumsgd.preflight.ChosenPlacement;
@@ -78,7 +79,8 @@ public record PlannedRun(
     }
 
     public MemoryPreflight memory() {
-        return MemoryPreflight.of(experiment, placement);
+        MemoryPreflight memory = MemoryPreflight.of(experiment, placement);
+        return ObjectStores.contain(output, hadoop) ? memory.uploading() : memory;
     }
 
     /** Adds a problem for whatever Spark, as it is asked for, grants too little of. */

@@ -96,6 +96,24 @@ public record MemoryPreflight(
                 agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, heap, workers, false);
     }
 
+    /** Returns the same for a run that is written to an object store. */
+    public MemoryPreflight uploading() {
+        if (workers == null) {
+            return this;
+        }
+        WorkerNeeds needs = workers.uploading();
+        return new MemoryPreflight(
+                agents,
+                vectorBytes,
+                driverVectors,
+                vocabularyBytes,
+                needs.withUploads(agent, granted),
+                granted,
+                cacheBytes,
+                needs,
+                isSharded);
+    }
+
     /** Returns whether Spark can cache the agents of a run that is spread. */
     static boolean cachesAgents(Experiment experiment, SparkConf conf) {
         MemoryPreflight spread =

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.Origins;
 import org.quorumsgd.vector.SliceFunction;
-import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
@@ -69,9 +68,7 @@ final class ShardedStore implements VectorStore {
         }
         int tasks = workers.tasksFor(vector.length());
         List<ShardTasks.Done<Integer>> done = workers.run("reading a checkpoint", tasks, task -> {
-            for (int slice = task; slice < Slices.count(stored.length()); slice += tasks) {
-                ShardedVector.leaveSlice(group, slice, stored.slice(slice));
-            }
+            stored.forSlices(task, tasks, (values, slice) -> ShardedVector.leaveSlice(group, slice, values));
             return task;
         });
         return new ShardedVector(

@@ -60,11 +60,12 @@ final class ShardedVector implements HeldVector, FileVector.Source {
             }
             return left;
         }
+        if (vector instanceof StoredVector stored) {
+            stored.forSlices(0, 1, (values, slice) -> SliceBlocks.write(left.block(slice), FloatBuffer.wrap(values)));
+            return left;
+        }
         for (int slice = 0; slice < Slices.count(left.length); slice++) {
-            FloatBuffer values = vector instanceof StoredVector stored
-                    ? FloatBuffer.wrap(stored.slice(slice))
-                    : left.part(vector.hostValues(), slice);
-            SliceBlocks.write(left.block(slice), values);
+            SliceBlocks.write(left.block(slice), left.part(vector.hostValues(), slice));
         }
         return left;
     }

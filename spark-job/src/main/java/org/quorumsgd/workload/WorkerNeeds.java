@@ -31,6 +31,7 @@ import org.quorumsgd.vector.Slices;
  * @param codeBytes the user's code, with any values that were pickled into it
  * @param projects whether the optimiser takes a step of length 0 after each exchange, on a copy of its state
  * @param rows the needs of an agent's rows, and of the processes that prepare them
+ * @param uploads whether the run is written to an object store, for which each file is first written to the local disk
  */
 public record WorkerNeeds(
         Configuration configuration,
@@ -41,7 +42,8 @@ public record WorkerNeeds(
         double codeBytes,
         boolean usesOwnOptimiser,
         boolean projects,
-        MemoryEstimate rows) {
+        MemoryEstimate rows,
+        boolean uploads) {
 
     private static final long LONGEST_VECTOR = Integer.MAX_VALUE - 8;
 
@@ -58,6 +60,31 @@ public record WorkerNeeds(
     private static final int DRIVER_FILES = 5;
 
     private static final double LIBRARY_BYTES = 250 << 20;
+
+    /** Makes those of a run whose output is not known yet. */
+    public WorkerNeeds(
+            Configuration configuration,
+            ModelSize size,
+            Machine machine,
+            @Nullable DeviceMemory gpu,
+            double statisticsBytes,
+            double codeBytes,
+            boolean usesOwnOptimiser,
+            boolean projects,
+            MemoryEstimate rows) {
+        this(configuration, size, machine, gpu, statisticsBytes, codeBytes, usesOwnOptimiser, projects, rows, false);
+    }
+
+    public WorkerNeeds uploading() {
+        return new WorkerNeeds(
+                configuration, size, machine, gpu, statisticsBytes, codeBytes, usesOwnOptimiser, projects, rows, true);
+    }
+
+    /** Adds the files on their way to an object store to an agent's memory, if the local disk is in memory. */
+    public MemoryEstimate withUploads(MemoryEstimate agent, GrantedMemory granted) {
+        return agent.withWorker(
+                agent.workerBytes() + (machine.isDiskInMemory() ? uploadBytes(granted) / granted.agents() : 0));
+    }
 
     /** Returns the check of a model that has only been built. */
     static ModelSize.Admission admission(Configuration configuration, GrantedMemory granted) {
@@ -177,7 +204,13 @@ public record WorkerNeeds(
         double ofAgent = 3 * vectorBytes() + 2 * stateBytes();
         double common =
                 2 + (agents > 1 ? 14.0 : 3.0) * granted.agents() / agents + (granted.local() ? DRIVER_FILES : 0);
-        return Math.max(granted.agents() * ofAgent + common * vectorBytes(), trialDiskBytes());
+        return Math.max(granted.agents() * ofAgent + common * vectorBytes() + uploadBytes(granted), trialDiskBytes());
+    }
+
+    /** Each agent uploads one file at a time, and the driver only after them. The state of the model's own optimiser is one file. */
+    private double uploadBytes(GrantedMemory granted) {
+        double largest = Math.max(vectorBytes(), usesOwnOptimiser() ? stateBytes() : 0);
+        return uploads ? granted.agents() * largest : 0;
     }
 
     private double trialDiskBytes() {
@@ -186,7 +219,7 @@ public record WorkerNeeds(
 
     /** Adds what the length of a vector, the memory of an executor's machine or its disk rule out. */
     public void check(GrantedMemory granted, boolean isSharded, Problems problems) {
-        double disk = isSharded ? diskBytes(granted) : trialDiskBytes();
+        double disk = isSharded ? diskBytes(granted) : Math.max(trialDiskBytes(), uploadBytes(granted));
         long longest = Math.max(size.parameters(), usesOwnOptimiser() ? size.optimiserFloatsIn(configuration) : 0);
         if (longest > LONGEST_VECTOR) {
             problems.invalid(
@@ -243,7 +276,7 @@ public record WorkerNeeds(
 
     /** Adds a problem if this JVM, as the driver, has too little disk. */
     public void checkDriver(Problems problems) {
-        requireDisk(Machine.here(), (DRIVER_FILES - 1) * vectorBytes(), "the driver", problems);
+        requireDisk(Machine.here(), (DRIVER_FILES - 1 + (uploads ? 1 : 0)) * vectorBytes(), "the driver", problems);
     }
 
     private static void requireDisk(Machine of, double bytes, String whose, Problems problems) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -13,6 +14,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import javax.tools.ToolProvider;
@@ -22,12 +24,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.files.AgentStateFiles;
+import org.quorumsgd.files.Fence;
 import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
 
 /** Runs in a bucket, through Hadoop's own client. */
 @Tag("cluster")
@@ -67,6 +75,23 @@ final class ObjectStoreIT {
         assertThat(train.exitCode()).as("%s", train).isZero();
 
         assertIsWhole("short", configuration("here", rounds + '"' + digits + '"'));
+    }
+
+    @Test
+    void theUploadOfALongVectorReportsProgressAndReadsBack() throws IOException {
+        String checkpoint = ObjectStore.BUCKET + "/long";
+        float[] values = new float[3 * Slices.LENGTH];
+        Arrays.fill(values, Slices.LENGTH + 5, values.length, 1);
+        Vector none = HeapVector.zeros(0);
+        AgentState state = new AgentState(0, 0, HeapVector.owning(values), none, none, none);
+        Configuration fenced = new Fence(checkpoint, List.of(ObjectStore.BUCKET + "/")).copiedInto(store.hadoop());
+        AtomicInteger signs = new AtomicInteger();
+
+        AgentStateFiles.write(fenced, checkpoint, state, signs::incrementAndGet);
+
+        assertThat(signs).as("the local copy gives one for each slice").hasValueGreaterThan(20);
+        assertThat(AgentStateFiles.read(fenced, checkpoint, 0, 0).position().sameBits(state.position()))
+                .isTrue();
     }
 
     @Test

@@ -17,10 +17,12 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.files.ObjectStores;
 import org.quorumsgd.python.ModelSize;
 import org.quorumsgd.resources.DynamicAllocation;
 import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.resources.Machine;
+import org.quorumsgd.workload.ByteSizes;
 import org.quorumsgd.workload.MemoryEstimate;
 import org.quorumsgd.workload.NoiseWorkload;
 import org.quorumsgd.workload.WorkerNeeds;
@@ -85,6 +87,37 @@ class MemoryPreflightTest {
                 .containsEntry("to request", "spark.executor.memoryOverhead = 4g, and in a pod ephemeral-storage: 7Gi");
         assertThat(needs.diskWarning(granted, 1)).isEmpty();
         assertThat(needs.diskWarning(granted, 8)).get().asString().endsWith("vectors of 4 executors on one host");
+    }
+
+    /** With AdamW, the optimiser's file has 8 bytes for each parameter: 800 MiB here. */
+    @ParameterizedTest
+    @CsvSource({
+        "s3a://bucket/runs, file:///, 1600",
+        "/runs, gs://bucket, 1600",
+        "hdfs:///runs, gs://bucket, 0",
+        "runs, file:///, 0"
+    })
+    void eachAgentNeedsRoomForAFileOnItsWayToAnObjectStore(String output, String defaultFiles, double moreMib) {
+        Configuration four = ConfigurationLoader.fromText(
+                "model.python = \"m.py:f\", data.path = t.csv, agents = 4, algorithm = diloco", "test", List.of());
+        ModelSize size = new ModelSize(100 << 20, true, 200 << 20, 0, 0, true, 3 * GIB);
+        SparkConf conf = new SparkConf(false).setMaster("k8s://host").set("spark.executor.instances", "2");
+        GrantedMemory granted = GrantedMemory.of(conf, GIB, 4);
+        Machine tmpfs = new Machine(1e12, "/local", 8 * GIB, true);
+        WorkerNeeds needs = new WorkerNeeds(four, size, tmpfs, null, 0, 0, true, false, new MemoryEstimate(0, 0, 0));
+        MemoryPreflight plain = new MemoryPreflight(4, 0, 0, 0, needs.inFiles(granted, false), granted, 0, needs, true);
+        var hadoop = new org.apache.hadoop.conf.Configuration();
+        hadoop.set("fs.defaultFS", defaultFiles);
+
+        MemoryPreflight writing = ObjectStores.contain(output, hadoop) ? plain.uploading() : plain;
+
+        String disk = ByteSizes.text((long) (needs.diskBytes(granted) + moreMib * MIB));
+        assertThat(writing.rows()).containsEntry("local disk", "up to " + disk + " for vectors");
+        assertThat(problems(writing))
+                .singleElement()
+                .asString()
+                .contains("at least " + disk + " for the vectors of 2 agents");
+        assertThat(writing.agent().workerBytes() - plain.agent().workerBytes()).isEqualTo(moreMib / 2 * MIB);
     }
 
     @Test

@@ -3,6 +3,8 @@ package org.quorumsgd.sharding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.storage.BlockId;
 import org.apache.spark.storage.BlockManager;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentRound;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.CommonSignal;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
@@ -55,6 +60,8 @@ import org.quorumsgd.ensemble.LocalEnsemble;
 import org.quorumsgd.ensemble.QuorumLoop;
 import org.quorumsgd.ensemble.QuorumRules;
 import org.quorumsgd.ensemble.RoundRecord;
+import org.quorumsgd.files.AgentStateFiles;
+import org.quorumsgd.files.WatchedStore;
 import org.quorumsgd.optimise.Adam;
 import org.quorumsgd.optimise.Nesterov;
 import org.quorumsgd.problem.NoisyQuadratic;
@@ -327,6 +334,27 @@ final class ShardedEnsembleTest {
             LockSupport.parkNanos(1_000_000);
         }
         return until.getAsBoolean();
+    }
+
+    @Test
+    void eachTaskOpensTheFileOfACheckpointOnce(@TempDir Path directory) throws IOException {
+        Configuration hadoop = WatchedStore.installed();
+        AgentState written = PROBLEM.start(0);
+        AgentStateFiles.write(hadoop, "gs://" + directory, written);
+        Vector stored = AgentStateFiles.read(hadoop, "gs://" + directory, 0, 0).position();
+
+        try (Ensemble sharded = sharded(2, NESTEROV, EASGD)) {
+            WatchedStore.EVENTS.clear();
+            assertThat(sharded.store().hold(stored).sameBits(written.position()))
+                    .isTrue();
+            assertThat(WatchedStore.EVENTS).as("for three slices in two tasks").hasSize(2);
+
+            WatchedStore.EVENTS.clear();
+            int group = ((ShardedStore) sharded.store()).newGroups(1).get(0);
+            assertThat(ShardedVector.leave(group, 0, stored).sameBits(written.position()))
+                    .isTrue();
+            assertThat(WatchedStore.EVENTS).as("for an agent's own vector").hasSize(1);
+        }
     }
 
     @Test

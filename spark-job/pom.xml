@@ -763,7 +763,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- ND4J for GPUs from sm_37 to sm_86 (A100, A10; L4 by rule), 0.6 GB more; CUDA 11.6 and cuDNN 8.3 come from the machine. Where
+    <!-- ND4J for GPUs from sm_37 to sm_86 (A100, A10; L4 by rule), 0.6 GB more; CUDA 11.6 comes from the machine, and cuDNN is not used. Where
          there is no GPU, as in most drivers, ND4J takes the CPU's library, which stays inside. -->
     <profile>
       <id>cuda</id>

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p><b>What it does.</b> Deeplearning4j switches its layer helpers off by default; switched on, its oneDNN helper looks by
- * reflection for a class that this version moved, and falls back to im2col in silence. Here the helpers are on, the class is there
+ * reflection for a class that this version moved, and falls back to im2col in silence. Here the helpers are on for a CPU, the class is there
  * ({@code org.nd4j.nativeblas.Nd4jCpu}), the fastest {@code nd4j-native} on the class path that the processor can run is loaded, and an
  * operator uses one OpenMP thread unless {@code OMP_NUM_THREADS} says otherwise. A program that trains in one thread wants all
  * cores: it sets that variable to their number, and its bits then depend on it.
@@ -71,7 +71,6 @@ public final class Dl4jAcceleration {
         if (known != null) {
             return known;
         }
-        setUnlessSet("org.eclipse.deeplearning4j.helpers.disable", "false");
         setUnlessSet("org.nd4j.log.initialization", "false"); // our line says more in less
         setUnlessSet(
                 "org.nd4j.versioncheck", "false"); // dl4j-spark3 ended one milestone before the rest, that is known
@@ -86,6 +85,10 @@ public final class Dl4jAcceleration {
         DL4JClassLoading.setDl4jClassloaderFromClass(Dl4jAcceleration.class);
 
         loadWithOneOpenMpThread();
+        // On a GPU, each layer would look for a cuDNN helper that this version does not have, and warn.
+        if (Nd4j.getExecutioner().type() != ExecutionerType.CUDA) {
+            setUnlessSet("org.eclipse.deeplearning4j.helpers.disable", "false");
+        }
         Temporaries.install();
         NativeReport made = Temporaries.keptFor(Dl4jAcceleration::inspect);
         report = made;
@@ -158,7 +161,7 @@ public final class Dl4jAcceleration {
                 .list()
                 .layer(new ConvolutionLayer.Builder(3, 3)
                         .nOut(1)
-                        .cudnnAllowFallback(false)
+                        .cudnnAllowFallback(false) // Despite its name, this governs oneDNN too.
                         .build())
                 .layer(new OutputLayer.Builder()
                         .nOut(2)

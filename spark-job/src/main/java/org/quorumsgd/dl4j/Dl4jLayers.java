@@ -100,7 +100,7 @@ public final class Dl4jLayers {
             return new ConvolutionLayer.Builder(conv.kernel(), conv.kernel())
                     .nOut(conv.channels())
                     .convolutionMode(conv.padding() == 0 ? ConvolutionMode.Truncate : ConvolutionMode.Same)
-                    .cudnnAllowFallback(false) // A silent fallback would be slower and give other bits.
+                    .cudnnAllowFallback(false) // A silent fallback from oneDNN is slower and gives other bits.
                     .activation(Activation.RELU)
                     .weightInit(weightInit(layer))
                     .build();

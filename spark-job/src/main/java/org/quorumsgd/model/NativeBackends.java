@@ -22,7 +22,7 @@ public final class NativeBackends {
         }
         return Dl4jAcceleration.enable().device().equals("cpu")
                 ? Optional.of(
-                        "Deeplearning4j needs a build with -Pcuda, CUDA 11.6 and cuDNN 8.3; for a preset, set model.backend = torch")
+                        "Deeplearning4j needs a build with -Pcuda and CUDA 11.6; for a preset, set model.backend = torch")
                 : Optional.empty();
     }
 

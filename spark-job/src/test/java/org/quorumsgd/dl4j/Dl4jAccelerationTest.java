@@ -2,13 +2,19 @@ package org.quorumsgd.dl4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.deeplearning4j.nn.api.Layer;
+import org.deeplearning4j.nn.layers.convolution.ConvolutionLayer;
 import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.config.Backend;
 import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.model.NativeBackends;
 
 @Tag("native")
 class Dl4jAccelerationTest {
@@ -44,6 +50,22 @@ class Dl4jAccelerationTest {
                         .map(Layer::getHelper)
                         .map(helper -> helper == null ? "-" : helper.getClass().getSimpleName()))
                 .startsWith("MKLDNNConvHelper", "MKLDNNSubsamplingHelper", "MKLDNNBatchNormHelper");
+    }
+
+    /** Deeplearning4j reaches cuDNN through a helper class, or through a library of ND4J whose classifier says so. */
+    @Test
+    void neitherTheManualNorAMessageAsksForACuDnnThatTheBuildCannotUse() throws IOException {
+        assertThat(getClass()
+                        .getResource("/" + ConvolutionLayer.CUDA_CNN_HELPER_CLASS_NAME.replace('.', '/') + ".class"))
+                .isNull();
+        assertThat(Path.of("pom.xml")).content().contains("nd4j-cuda").doesNotContain("-cudnn", "deeplearning4j-cuda");
+
+        assertThat(Files.readAllLines(Path.of("../docs/gpu.md")))
+                .filteredOn(line -> line.startsWith("| CUDA |"))
+                .singleElement()
+                .asString()
+                .contains("11.6 without cuDNN");
+        assertThat(NativeBackends.gpuObstacle(Backend.DL4J).orElse("")).doesNotContain("cuDNN");
     }
 
     @Test

@@ -13,6 +13,7 @@ import tempfile
 import threading
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -73,9 +74,10 @@ def _log(record: Mapping[str, Any], model: RunResults) -> None:
             metrics=[Metric(**metric) for metric in record["metrics"]],
         )
         with tempfile.TemporaryDirectory() as folder:
-            for path, file in record["artifacts"].items():
+            read = lru_cache(1)(model._required_file)  # A model's file has two paths.
+            for path, file in sorted(record["artifacts"].items(), key=lambda each: each[1]):
                 Path(folder, path).parent.mkdir(exist_ok=True)
-                Path(folder, path).write_bytes(model._required_file(file))
+                Path(folder, path).write_bytes(read(file))
             client.log_artifacts(run_id, folder)
     if "MLmodel" in record["artifacts"] and (name := os.environ.get("MLFLOW_REGISTERED_MODEL")):
         mlflow.register_model(f"runs:/{run_id}/model", name)

@@ -22,6 +22,8 @@ OWN = {
     "gemma2": {"num_key_value_heads": 1, "head_dim": 16, "attn_logit_softcapping": 0.1},
     "gpt_bigcode": {"resid_pdrop": 0, "embd_pdrop": 0, "attn_pdrop": 0},
     "roberta": {"is_decoder": True, "hidden_dropout_prob": 0, "attention_probs_dropout_prob": 0},
+    "llama4_text": {"num_key_value_heads": 1, "head_dim": 16, "attention_chunk_size": 24, "moe_layers": []}
+    | {"intermediate_size_mlp": 32},
     "lfm2": {"num_key_value_heads": 1, "layer_types": ["conv", "full_attention"]},
 }
 
@@ -52,7 +54,8 @@ def first_step(model, **keywords):
         ("gpt_bigcode", FLASH, False),
         ("persimmon", FLASH, False),
         ("lfm2", FLASH, False),
-        ("roberta", "eager", False),
+        ("roberta", FLASH, False),
+        ("llama4_text", "sdpa", False),
     ],
 )
 def test_rows_are_packed_only_if_that_gives_the_loss_of_padded_ones(family, attention, packs, asked):
@@ -71,6 +74,21 @@ def test_a_collator_that_leaves_out_the_borders_is_not_used():
 @pytest.mark.parametrize(("family", "scale", "packs"), [("llama", 0.3, True), ("lfm2", 0.02, False)])
 def test_16_bits_neither_prevent_packing_nor_hide_a_weak_leak(family, scale, packs):
     assert first_step(causal(family, "sdpa", initializer_range=scale), packing=True, bf16=True)[1] == packs
+
+
+def test_an_offset_of_the_logits_hides_no_wrong_positions_and_all_workers_follow_the_trial():
+    def model():
+        module = causal("roberta", FLASH)()
+        module.lm_head.bias.data -= 30
+        return module
+
+    with flash.install():
+        agent = Agent(from_transformers(model, plain_tokenizer(), label=None, packing=True, bf16=True), {"text": TEXTS})
+        (told := agent.worker().building).adopt(agent.layout | {"packs": True})
+
+    assert agent.layout["packs"] is False
+    assert [each[:39] for each in agent.findings["warnings"]] == ["The rows are padded instead of packed, "]
+    assert len(told.network.rows(agent.rows)._ready()["tokens"]["input_ids"]) == 1
 
 
 def kernels_of_a_gpu():

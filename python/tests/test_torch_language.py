@@ -363,6 +363,18 @@ def test_tool_calls_are_learnt_or_refused(family, names, is_refused, tmp_path):
         assert re.findall("rain|wind", words.decode(labels[labels >= 0])) == names
 
 
+def test_tool_calls_as_json_count_only_if_the_template_writes_their_names():
+    template = chat.Template(byte_tokenizer(chat_template=PLAIN + "{{ messages[-1].tool_calls | length }}"), None)
+
+    def require(calls):
+        said = [*turns(user="w1"), {"role": "assistant", "content": "", "tool_calls": calls}]
+        template.require_tool_calls(chat.Conversation.of(said, "messages"))
+
+    require("[]")
+    with pytest.raises(RejectedError, match="writes all its tool_calls"):
+        require('[{"function": {"name": "rain"}}]')
+
+
 def test_a_compiled_model_is_not_compiled_again_for_each_length(tmp_path):
     graphs = []
     torch.compiler.reset()

@@ -49,16 +49,15 @@ def test_the_momentum_of_another_optimiser_is_unknown():
 
 
 def test_the_largest_factor_on_a_rate_follows_the_momentum_at_the_peak_of_a_cycle(spark):
-    def rates(momentum, cycles):
-        def scheduler(optimizer, steps):
-            return torch.optim.lr_scheduler.OneCycleLR(optimizer, 0.003, steps, cycle_momentum=cycles, pct_start=0.5)
+    parts = {
+        "optimizer": lambda module: SGD(module.parameters(), momentum=0.5),
+        "scheduler": lambda optimizer, steps: torch.optim.lr_scheduler.OneCycleLR(optimizer, 0.003, steps),
+    }
 
-        parts = {"optimizer": lambda module: SGD(module.parameters(), momentum=momentum), "scheduler": scheduler}
-        model, _ = fit(spark, DIGITS, **RECIPE | parts, agents=2, algorithm="spectral", rounds=20, coupling_period=5)
-        return model.history.learning_rate.tolist()
+    model, _ = fit(spark, DIGITS, **RECIPE | parts, agents=2, algorithm="spectral", epochs=4)
 
-    # The agents step without momentum, so it matters only for the factor.
-    assert rates(0.5, cycles=True) == pytest.approx(rates(0.85, cycles=False), rel=1e-3)
+    # The cycle begins with a momentum of 0.95, and has 0.85 at its peak.
+    assert model.history.rate_factor.max() == pytest.approx(1 / (1 - 0.85), rel=0.01)
 
 
 def test_a_short_run_of_many_agents_warns_and_both_parts_of_its_advice_help(spark):

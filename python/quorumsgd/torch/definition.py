@@ -11,6 +11,7 @@ import types
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import nullcontext
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 import torch
@@ -63,11 +64,17 @@ class Definition:
 
     @staticmethod
     def build(
-        reference: str, content: bytes, arguments: list[str], seed: int, run: Run | None = None, *, on_gpu: bool = False
+        reference: str,
+        content: bytes,
+        arguments: list[str],
+        seed: int,
+        run: Run | None = None,
+        gpu: torch.device | None = None,
     ) -> "Definition":
         """Builds the model of a PythonCode.java. The same seed gives the same initial values."""
-        with flash.replaced(unless_available=on_gpu) if run and run.has_flash_attention else nullcontext():
-            parts = _parts(reference, content, arguments, seed, run)
+        may_have_flash = run and (run.has_flash_attention or run.blueprint)
+        with flash.replaced(unless_available=gpu is not None) if may_have_flash else nullcontext():
+            parts = _parts(reference, content, arguments, partial(seed_all, seed, gpu), run)
             adapter = parts.get("adapter") or Adapter()
             module = adapter.build(adapter.from_blueprint(run.blueprint) if run and run.blueprint else parts["model"])
         for name, tensor in tensors(module).items():
@@ -80,15 +87,15 @@ class Definition:
         return Definition(module, parts["loss"], parts.get("predict"), parts.get("optimizer"), seed, **later)
 
 
-def _parts(reference: str, content: bytes, arguments: list[str], seed: int, run: Run | None) -> Any:
-    seed_all(seed)
+def _parts(reference: str, content: bytes, arguments: list[str], seed: Callable[[], None], run: Run | None) -> Any:
+    seed()
     outer = BUILDING.set(run)
     try:
         if reference.endswith(".pkl"):
             parts = pickle.loads(content)
         else:
             function = _function(reference, content)
-            seed_all(seed)
+            seed()
             parts = function(**dict(map(_keyword, arguments)))
     finally:
         BUILDING.reset(outer)

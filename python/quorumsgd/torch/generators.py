@@ -9,12 +9,14 @@ import torch
 
 
 def seed_all(key: int, device: torch.device | None = None) -> None:
-    """Seeds them all. That starts no GPU, and `device` only saves time."""
+    """Seeds them for work on a device. Without one, it is the CPU or a GPU, which this does not start."""
     key &= (1 << 63) - 1
-    if device is not None and device.type == "cpu":
-        torch.default_generator.manual_seed(key)  # torch.manual_seed takes 50 times as long
-    else:
+    if device is not None and device.type != "cpu":
         torch.manual_seed(key)
+    else:
+        torch.default_generator.manual_seed(key)  # torch.manual_seed takes 50 times as long
+    if device is None:
+        torch.cuda.manual_seed_all(key)
     random.seed(key)
     np.random.seed(key >> 31)
 
@@ -27,6 +29,6 @@ def kept_generators() -> Iterator[None]:
         try:
             yield
         finally:
-            torch.manual_seed(seed)  # for a GPU that starts later
+            torch.cuda.manual_seed_all(seed)  # for a GPU that starts later
             random.setstate(of_python)
             np.random.set_state(of_numpy)

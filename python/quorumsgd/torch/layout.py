@@ -38,6 +38,7 @@ class Layout(_RequiredLayout, total=False):
     integers: list[str] | None
     blueprint: str | None
     hasFlashAttention: bool
+    packs: bool | None
     derivedColumns: list[str]
     requirements: list[str]
     keepsCompiled: bool

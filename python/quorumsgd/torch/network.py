@@ -44,7 +44,7 @@ class Network:
         """`processes` run the user's `prepare`; without any, this one does."""
         self.definition = definition
         self.module = _moved(definition.module, device)
-        definition.adapter.measure()
+        definition.adapter.measure(layout)
         self.device = device
         self.label: str | None = layout["label"]
         self.ignored_label: int = -1 if (ignored := layout.get("ignoredLabel")) is None else ignored

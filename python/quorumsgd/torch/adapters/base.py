@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 import torch
 from torch import Tensor, nn
 
+from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -97,8 +98,8 @@ class Adapter:
     def adopt(self, module: nn.Module) -> None:
         """Does to a newly built module what the trainer would do before training."""
 
-    def measure(self) -> None:
-        """Is called when that module is on its device, before any minibatch is prepared."""
+    def measure(self, layout: Layout) -> None:
+        """Is called when that module is on its device. What the trial adds to the layout holds for all workers."""
 
     def settings(self, module: nn.Module) -> dict[str, Any]:
         """Returns the values of keys that the user leaves open, for ModelSettings.java."""

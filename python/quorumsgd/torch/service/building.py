@@ -50,7 +50,8 @@ class Building:
         given = reference, content, arguments, seed, Run.of(run)
         if self._build is None or self._build.args != given:
             self._forget()
-        self._build = partial(Definition.build, *given, on_gpu=self._vectors.device.type != "cpu")
+        device = self._vectors.device
+        self._build = partial(Definition.build, *given, gpu=None if device.type == "cpu" else device)
 
     def _forget(self) -> None:
         for name in ("definition", "network", "stepper"):

@@ -28,6 +28,7 @@ from quorumsgd.torch.adapters.huggingface import (
 from quorumsgd.torch.adapters.huggingface.as_given import AsGiven
 from quorumsgd.torch.adapters.huggingface.causal import CausalLanguage
 from quorumsgd.torch.adapters.huggingface.task import Collator, Source, Task
+from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.nested_optimizers import Several
 from quorumsgd.torch.notes import CUT_PROMPTS, CUT_TOKENS
 from quorumsgd.torch.rejection import RejectedError
@@ -218,8 +219,8 @@ class HuggingFaceAdapter(Adapter):
             self._args.enable_checkpointing(head)
         module.train()  # from_pretrained has chosen evaluation mode, and not the user.
 
-    def measure(self) -> None:
-        self._task.measure()
+    def measure(self, layout: Layout) -> None:
+        layout["packs"] = self._task.measure(layout.get("packs"))
 
     @cached_property
     def _task(self) -> Task:

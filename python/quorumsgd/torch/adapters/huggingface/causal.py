@@ -59,14 +59,22 @@ class CausalLanguage(Continuation):
                 " Raise the batch size, or state num_train_epochs"
             )
 
-    def measure(self) -> None:
+    def measure(self, known: bool | None) -> bool | None:
+        if self._untried is None:
+            return known
         module, self._untried = self._untried, None
         collate, dtype = self._collator or partial(self._pack, packing.TRIED_LENGTH), PRECISIONS[self._args.precision]
-        if module is not None and not packing.equals_padding(module, collate, self.shared_vocabulary(), dtype):
+        if known is None:
+            # Chunks of attention begin at fixed places of a sequence, which the few tried tokens do not reach.
+            has_chunks = getattr(self.text_config, "attention_chunk_size", None)
+            known = not has_chunks and packing.equals_padding(module, collate, self.shared_vocabulary(), dtype)
+        if not known:
             self._packs, self._collator = False, None
+            self.warn("The rows are padded instead of packed, because packing would change the model's results")
+        return known
 
     def batch(self, rows: Rows) -> dict[str, Any]:
-        self.measure()  # if the user calls `prepare` outside of a run
+        self.measure(None)  # if the user calls `prepare` outside of a run
         return super().batch(rows)
 
     def collate(self, examples: list[Example]) -> Mapping[str, Any]:

@@ -72,6 +72,12 @@ def _parsed(value: Any, column: str) -> Any:
         raise reading.invalid("text", column, value, "JSON") from None
 
 
+def _function_name(call: Any) -> str:
+    """Returns an empty text if a call has no name. Counting that compares the lengths of texts."""
+    function = call.get("function", call) if isinstance(call, Mapping) else None
+    return str(function.get("name", "")) if isinstance(function, Mapping) else ""
+
+
 def common_length(one: Sequence[Any], other: Sequence[Any]) -> int:
     return len(os.path.commonprefix([one, other]))  # type: ignore[list-item, arg-type, unused-ignore]
 
@@ -107,16 +113,17 @@ class Template:
         return tokens, is_own
 
     def require_tool_calls(self, conversation: Conversation) -> None:
-        """Refuses a conversation whose text stays the same without a turn's last call, which would not be learnt."""
-        calling = [(index, turn) for index, turn in enumerate(conversation.turns) if turn.get("tool_calls")]
-        text = calling and self._render(conversation, chat_template=self._for_training)
-        for index, turn in calling:
+        """Refuses a conversation whose text lacks a turn's last call, which would not be learnt."""
+        for index, turn in enumerate(conversation.turns):
+            if not (calls := _parsed(turn.get("tool_calls") or None, conversation.column)):
+                continue
+            *others, last = calls if isinstance(calls, list) else [calls]
             fewer = {name: each for name, each in turn.items() if name != "tool_calls"}
-            if isinstance(calls := turn["tool_calls"], list) and len(calls) > 1:
-                fewer["tool_calls"] = calls[:-1]
-            other = conversation.with_turns([*conversation.turns[:index], fewer, *conversation.turns[index + 1 :]])
+            fewer |= {"tool_calls": others} if others else {}
+            without = conversation.with_turns([*conversation.turns[:index], fewer, *conversation.turns[index + 1 :]])
+            text, name = self._render(conversation, chat_template=self._for_training), _function_name(last)
             try:
-                is_dropped = self._render(other, chat_template=self._for_training) == text
+                is_dropped = text.count(name) <= self._render(without, chat_template=self._for_training).count(name)
             except RejectedError:  # The template misses the call.
                 is_dropped = False
             if is_dropped:

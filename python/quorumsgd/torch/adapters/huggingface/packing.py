@@ -15,7 +15,7 @@ from quorumsgd.torch.adapters.huggingface.task import Collator, Example
 _TRIED = 7, 6, 5, 4
 # It holds two of those rows.
 TRIED_LENGTH = 12
-# The relative error of logits that rounding explains, by the type of the products. TF32 rounds as float16 does.
+# The relative error of logits that rounding explains, by the type of the products. A GPU's TF32 is like float16.
 _TOLERANCES = {torch.float32: 1e-4, torch.float16: 8e-3, torch.bfloat16: 6e-2}
 
 
@@ -75,7 +75,7 @@ def equals_padding(module: Any, collate: Collator, vocabulary: int, dtype: torch
 
 
 def _tolerance(module: Any, dtype: torch.dtype | None) -> float:
-    least = torch.float32 if torch.get_float32_matmul_precision() == "highest" else torch.float16
+    least = torch.float32 if next(module.parameters()).is_cpu else torch.float16
     return max(_TOLERANCES.get(each, 0) for each in {least, dtype or least, *(x.dtype for x in module.parameters())})
 
 
@@ -85,12 +85,13 @@ def _places(row: list[int], tokens: list[int]) -> list[int]:
 
 
 def _logits(module: Any, tokens: Mapping[str, Any], dtype: torch.dtype | None) -> Tensor:
-    """Returns one row for each token. Some models mask logits with -inf."""
+    """Returns one row for each token, without the common offset that no loss sees. Some models mask with -inf."""
     device = next(module.parameters()).device
     inputs = {name: x.to(device) if isinstance(x, Tensor) else x for name, x in tokens.items() if name != "labels"}
     with torch.autocast(device.type, dtype) if dtype else nullcontext():
         logits: Tensor = module(**inputs).logits
-    return logits.flatten(0, 1).float().nan_to_num(math.nan, 0, 0)
+    logits = logits.flatten(0, 1).float().nan_to_num(math.nan, 0, 0)
+    return logits - logits.mean(1, keepdim=True)
 
 
 def _logits_and_sources(

@@ -16,7 +16,7 @@ from quorumsgd.durable import replace_synced
 from quorumsgd.torch import flash
 from quorumsgd.torch.adapters.base import uncompiled
 from quorumsgd.torch.adapters.huggingface import checkpoints
-from quorumsgd.torch.generators import kept_generators
+from quorumsgd.torch.generators import kept_generators, seed_all
 from quorumsgd.torch.rejection import RejectedError
 
 # As a share of the spread of the outputs. A base of 16 bits has rounded some of its constants by less.
@@ -70,7 +70,7 @@ def _require_only_adapters(module: Any, model: Any) -> None:
         each.data_ptr() for name in adapters for each in get_peft_model_state_dict(module, adapter_name=name).values()
     }
     with kept_generators(), flash.replaced(unless_available=False):
-        torch.manual_seed(0)
+        seed_all(0)
         again = dict((model if isinstance(model, nn.Module) else uncompiled(model())).named_parameters())
     for name, each in module.named_parameters() if adapters else ():
         is_left_out = each.data_ptr() not in saved and not {*adapters, "original_module"}.intersection(name.split("."))

@@ -64,8 +64,9 @@ class Task:
     def adopt(self, module: Any, head: Any) -> None:
         """Prepares a newly built module. `head` is the model inside its wrappers."""
 
-    def measure(self) -> None:
-        """Decides what depends on how the adopted module computes on its device."""
+    def measure(self, known: bool | None) -> bool | None:
+        """Returns whether rows are packed, which it tries unless that is `known`; None if nobody has asked for it."""
+        return None
 
     def warn(self, warning: str) -> None:
         """The run shows the warnings of its trial."""

@@ -44,6 +44,7 @@ import org.quorumsgd.vector.ZeroVector;
  * @param integers the buffers whose whole numbers may need more than one float
  * @param blueprint lets the model's adapter build it without the files that {@code model()} reads; null if it cannot
  * @param hasFlashAttention whether a model of Transformers in it was trained with flash attention, which not every machine has
+ * @param packs whether a language model gets packed rows; null if nobody has asked for that
  * @param derivedColumns the predicted columns whose names follow that of the column {@code prediction}
  * @param requirements the packages that the model needs beside PyTorch, as pip names them
  * @param keepsCompiled whether {@code load_module} leaves the wrappers of {@code torch.compile} in place. No trial sets this or the following.
@@ -73,6 +74,7 @@ public record Layout(
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String blueprint,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasFlashAttention,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean packs,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
         List<String> derivedColumns,

@@ -36,7 +36,9 @@ final class MlflowAddress {
         return parse(uri.strip())
                 .filter(MlflowAddress::isHttp)
                 .orElseThrow(() -> MlflowVariables.invalid(
-                        "MLFLOW_TRACKING_URI", uri.replaceFirst("(?s)//.*@", "//"), "an http or https address"));
+                        "MLFLOW_TRACKING_URI",
+                        uri.replaceFirst("(?s)^([\\w+]+://)?.*@", "$1"),
+                        "an http or https address"));
     }
 
     /**

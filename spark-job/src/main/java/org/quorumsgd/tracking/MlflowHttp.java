@@ -25,12 +25,14 @@ final class MlflowHttp {
     private static final int LONGEST_BACKOFF_SECONDS = 120;
     private static final int LONGEST_RETRY_AFTER_SECONDS = 6 * 3600;
 
-    /** The hosts whose last request has used up its retries. They get none, or each run of a batch would wait for minutes. */
+    /** The services whose last request has used up its retries. They get none, or each run of a batch would wait for minutes. */
     private static final Set<String> DOWN = ConcurrentHashMap.newKeySet();
 
     /** Some servers answer the offer of HTTP/2 by dropping the body. */
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient client = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(10))
+            .build();
 
     private final MlflowVariables variables;
 
@@ -51,22 +53,23 @@ final class MlflowHttp {
     /** Returns the last answer. A request that creates something is repeated only if the server cannot have done it. */
     HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
         String host = request.uri().getAuthority();
+        String service = host + (request.method().equals("PUT") ? " artifacts" : ""); // Their store may fail alone.
         int allowed = (int) variables.number("MLFLOW_HTTP_REQUEST_MAX_RETRIES", 7, 0, 10);
         double factor = variables.number("MLFLOW_HTTP_REQUEST_BACKOFF_FACTOR", 2, 0, LONGEST_BACKOFF_SECONDS);
         boolean creates =
                 request.method().equals("POST") && request.uri().getPath().endsWith("/create");
-        int retries = DOWN.contains(host) ? 0 : allowed;
+        int retries = DOWN.contains(service) ? 0 : allowed;
         for (int retry = 0; ; retry++) {
             double seconds = retry == 0 ? 0 : Math.min(LONGEST_BACKOFF_SECONDS, Math.scalb(factor, retry));
             try {
                 HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
                 int status = response.statusCode();
                 if (!TURNED_AWAY.contains(status) && (creates || !STUMBLED.contains(status))) {
-                    DOWN.remove(host);
+                    DOWN.remove(service);
                     return response;
                 }
                 if (retry == retries) {
-                    DOWN.add(host);
+                    DOWN.add(service);
                     return response;
                 }
                 seconds = retryAfter(response).orElse(seconds);
@@ -75,7 +78,7 @@ final class MlflowHttp {
                     throw e;
                 }
                 if (retry == retries) {
-                    DOWN.add(host);
+                    DOWN.add(service);
                     throw e;
                 }
             }

@@ -286,6 +286,7 @@ final class MlflowHttpTest {
         "MLFLOW_HTTP_REQUEST_BACKOFF_FACTOR, NaN, NaN (expected a number from 0 to 120)",
         "MLFLOW_HTTP_REQUEST_TIMEOUT, soon, soon (expected a number from 1 to 86400)",
         "MLFLOW_TRACKING_TOKEN, 'made\nup', ********* (expected printable ASCII characters)",
+        "MLFLOW_TRACKING_URI, ann:made-up@mlflow:5000, mlflow:5000 (expected an http or https address)",
         "MLFLOW_TRACKING_URI, postgresql://ann:made up@db/runs, postgresql://db/runs (expected an http or https address)"
     })
     void aWrongVariableIsNamedWithoutItsSecret(String name, String value, String line) throws IOException {

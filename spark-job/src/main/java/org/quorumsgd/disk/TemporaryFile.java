@@ -12,19 +12,11 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
-import org.apache.commons.lang3.reflect.MethodUtils;
-import org.apache.spark.SparkConf;
-import org.apache.spark.SparkEnv;
 import org.apache.spark.util.ThreadUtils;
-import org.apache.spark.util.Utils$;
 import org.quorumsgd.config.InvalidInputException;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +39,8 @@ public final class TemporaryFile implements AutoCloseable {
     private final Cleaner.Cleanable cleanable;
 
     private TemporaryFile(boolean unlinks) throws IOException {
-        Path name = Files.createTempFile(emptiestDirectory(), "quorum-", "").toRealPath();
+        Path name =
+                Files.createTempFile(LocalDirectories.emptiest(), "quorum-", "").toRealPath();
         channel = AsynchronousFileChannel.open(
                 name,
                 Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE),
@@ -68,33 +61,9 @@ public final class TemporaryFile implements AutoCloseable {
         }
     }
 
-    /** Returns the directories of these files, which Spark deletes when the JVM exits. */
-    public static List<Path> directories() {
-        SparkEnv spark = SparkEnv.get();
-        SparkConf conf = spark == null ? new SparkConf() : spark.conf();
-        try { // The type of the parameter differs between Spark 4.0 and 4.1.
-            String[] names = (String[]) MethodUtils.invokeMethod(Utils$.MODULE$, "getOrCreateLocalRootDirs", conf);
-            return Stream.of(names).map(name -> Path.of(name).toAbsolutePath()).toList();
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Spark does not name its local directories", e);
-        }
-    }
-
-    /** Returns the one with the most room. */
-    public static Path emptiestDirectory() {
-        return Collections.max(
-                directories(), Comparator.comparingLong(each -> each.toFile().getUsableSpace()));
-    }
-
-    /** Returns the one on the largest disk, which unlike the emptiest stays the same. */
-    public static Path directory() {
-        return Collections.max(
-                directories(), Comparator.comparingLong(each -> each.toFile().getTotalSpace()));
-    }
-
     /** Returns the error for a local disk that takes no more. */
     public static InvalidInputException unwritable(Exception cause) {
-        return InvalidInputException.of(UNWRITABLE + directory()
+        return InvalidInputException.of(UNWRITABLE + LocalDirectories.largest()
                 + " (expected a disk with room for the model's vectors: " + cause.getMessage() + ")");
     }
 

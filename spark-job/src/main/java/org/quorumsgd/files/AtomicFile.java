@@ -18,7 +18,7 @@ import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.security.AccessControlException;
-import org.quorumsgd.disk.TemporaryFile;
+import org.quorumsgd.disk.LocalDirectories;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -165,7 +165,7 @@ final class AtomicFile {
             throws IOException {
         FileSystem disk = PlainFileSystem.of(new Path("file:///"), store.getConf());
         // A JVM that is shutting down may have deleted it.
-        java.nio.file.Path local = Files.createDirectories(TemporaryFile.emptiestDirectory());
+        java.nio.file.Path local = Files.createDirectories(LocalDirectories.forUpload());
         java.nio.file.Path own =
                 Files.createTempDirectory(local, "quorum"); // Hadoop lets others read the files that it makes.
         try {

@@ -48,7 +48,7 @@ final class ObjectUpload {
                 Map<Integer, PartHandle> parts = putParts(uploader, upload, content, file, progressed);
                 fence.check(store);
                 awaitFuture(uploader.complete(upload, file, parts));
-            } catch (IOException | RuntimeException e) {
+            } catch (Exception e) {
                 try {
                     awaitFuture(uploader.abort(upload, file));
                 } catch (IOException notAborted) {
@@ -66,7 +66,7 @@ final class ObjectUpload {
             FSDataOutputStream out = store.create(file, true);
             try {
                 IOUtils.copyBytes(in, out, BUFFER_BYTES);
-            } catch (IOException | RuntimeException e) {
+            } catch (Exception e) { // Reporting progress may throw what Spark does not declare.
                 if (out.hasCapability(StreamCapabilities.ABORTABLE_STREAM)) {
                     out.abort();
                 }

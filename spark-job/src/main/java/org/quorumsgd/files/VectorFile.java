@@ -75,7 +75,7 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
 
     /** @throws InvalidInputException where it is no vector, or not as long as it says */
     static VectorFile open(FileSystem fileSystem, Path file) throws IOException {
-        try (FSDataInputStream in = fileSystem.open(file)) {
+        try (FSDataInputStream in = opened(fileSystem, file, "random")) {
             int length = Npy.readLength(file.toString(), in);
             long offset = in.getPos();
             long bytes = fileSystem.getFileStatus(file).getLen() - offset;
@@ -100,7 +100,7 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
     @Override
     public FileVector inFile() {
         return FileVector.filled(length, copy -> {
-            try (FSDataInputStream in = fileSystem.open(file)) {
+            try (FSDataInputStream in = opened(fileSystem, file, "sequential")) {
                 in.skipNBytes(offset);
                 byte[] bytes = new byte[Slices.LENGTH * Float.BYTES];
                 for (int slice = 0; slice < Slices.count(length); slice++) {
@@ -116,7 +116,7 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
 
     @Override
     public float[] slice(int slice) {
-        try (FSDataInputStream in = opened("random")) {
+        try (FSDataInputStream in = opened(fileSystem, file, "random")) {
             return read(in, slice);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -125,7 +125,7 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
 
     @Override
     public void forSlices(int first, int stride, ObjIntConsumer<float[]> action) {
-        try (FSDataInputStream in = opened(stride == 1 ? "sequential" : "random")) {
+        try (FSDataInputStream in = opened(fileSystem, file, stride == 1 ? "sequential" : "random")) {
             for (int slice = first; slice < Slices.count(length); slice += stride) {
                 action.accept(read(in, slice), slice);
             }
@@ -135,7 +135,7 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
     }
 
     /** Unless it expects random reads, S3's client asks for the rest of the file, and drops its connection to skip a part of that. */
-    private FSDataInputStream opened(String policy) throws IOException {
+    private static FSDataInputStream opened(FileSystem fileSystem, Path file, String policy) throws IOException {
         return FutureIO.awaitFuture(fileSystem
                 .openFile(file)
                 .opt("fs.option.openfile.read.policy", policy) // from Hadoop 3.3.5 on

@@ -14,7 +14,6 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.experiment.Experiment;
-import org.quorumsgd.files.ObjectStores;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnbegunRun;
 import org.quorumsgd.preflight.ChosenPlacement;
@@ -79,8 +78,7 @@ public record PlannedRun(
     }
 
     public MemoryPreflight memory() {
-        MemoryPreflight memory = MemoryPreflight.of(experiment, placement);
-        return ObjectStores.contain(output, hadoop) ? memory.uploading() : memory;
+        return MemoryPreflight.of(experiment, placement).writingTo(output, hadoop);
     }
 
     /** Adds a problem for whatever Spark, as it is asked for, grants too little of. */

@@ -17,6 +17,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.files.ObjectStores;
 import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.resources.GrantedMemory;
@@ -96,9 +97,9 @@ public record MemoryPreflight(
                 agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, heap, workers, false);
     }
 
-    /** Returns the same for a run that is written to an object store. */
-    public MemoryPreflight uploading() {
-        if (workers == null) {
+    /** Adds the files that wait for their upload, if a run's output lies in an object store. */
+    public MemoryPreflight writingTo(String output, org.apache.hadoop.conf.Configuration hadoop) {
+        if (workers == null || !ObjectStores.contain(output, hadoop)) {
             return this;
         }
         WorkerNeeds needs = workers.uploading();
@@ -356,7 +357,8 @@ public record MemoryPreflight(
                         granted.agents() == 1 ? "agent" : "agents"));
         rows.put("agents that fit", fit());
         if (granted.inContainer() && workers != null) {
-            double disk = (isSharded ? workers.diskBytes(granted) : 0) + granted.agents() * agent.mappedBytes();
+            double disk = (isSharded ? workers.diskBytes(granted) : workers.uploadBytes(granted))
+                    + granted.agents() * agent.mappedBytes();
             rows.put(
                     "to request",
                     String.format(

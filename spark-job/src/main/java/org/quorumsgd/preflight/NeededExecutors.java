@@ -16,7 +16,8 @@ import org.quorumsgd.resources.GrantedCompute;
  * @param wanted on so many, each agent has a task slot or a GPU and enough memory, as far as the maximum allows
  */
 public record NeededExecutors(int fewest, int wanted) {
-    public static NeededExecutors of(Experiment experiment, ChosenPlacement placement, SparkContext context) {
+    public static NeededExecutors of(
+            Experiment experiment, ChosenPlacement placement, String output, SparkContext context) {
         SparkConf conf = context.getConf();
         GrantedCompute compute = GrantedCompute.of(conf);
         int agentsEach =
@@ -28,10 +29,11 @@ public record NeededExecutors(int fewest, int wanted) {
                 agentsEach,
                 DynamicAllocation.maximum(conf),
                 executors -> MemoryPreflight.of(
-                        experiment,
-                        placement,
-                        conf.clone().set(DynamicAllocation.MAXIMUM, Integer.toString(executors)),
-                        (double) Runtime.getRuntime().maxMemory()));
+                                experiment,
+                                placement,
+                                conf.clone().set(DynamicAllocation.MAXIMUM, Integer.toString(executors)),
+                                (double) Runtime.getRuntime().maxMemory())
+                        .writingTo(output, context.hadoopConfiguration()));
     }
 
     /** Takes the memory check for each number of executors. */

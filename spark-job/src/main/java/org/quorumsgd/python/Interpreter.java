@@ -21,7 +21,7 @@ import org.apache.spark.SparkFiles;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.disk.TemporaryFile;
+import org.quorumsgd.disk.LocalDirectories;
 import org.quorumsgd.engine.AssignedGpu;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.resources.TaskCpus;
@@ -162,7 +162,7 @@ public record Interpreter(
         variables.put("QUORUM_FALLBACK_PATH", joined(Stream.concat(fallbackPath.stream(), pyspark)));
         variables.put("QUORUM_DEVICE", deviceWith(gpu));
         variables.put("QUORUM_DETERMINISM", deviceWith(gpu).equals("cpu") ? "off" : determinism);
-        variables.put("QUORUM_LOCAL_DIR", TemporaryFile.directory().toString());
+        variables.put("QUORUM_LOCAL_DIR", LocalDirectories.largest().toString());
         variables.put("QUORUM_SPARK_FILES", sparkFiles.getAbsolutePath());
         Stream.of("OMP_NUM_THREADS", "MKL_NUM_THREADS", "OPENBLAS_NUM_THREADS")
                 .forEach(name -> variables.put(name, Integer.toString(threads)));

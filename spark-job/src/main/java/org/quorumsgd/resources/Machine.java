@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.quorumsgd.disk.LocalDirectories;
 import org.quorumsgd.disk.SpareFiles;
-import org.quorumsgd.disk.TemporaryFile;
 
 /**
  * What the machine or container of a JVM has.
@@ -25,11 +25,11 @@ public record Machine(double memoryBytes, String directory, double freeDiskBytes
         double memory = ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
                 ? system.getTotalMemorySize()
                 : Double.POSITIVE_INFINITY;
-        Path directory = TemporaryFile.directory();
+        Path directory = LocalDirectories.largest();
         try {
             SpareFiles.closeAll();
             Map<String, Double> free = new HashMap<>();
-            for (Path each : TemporaryFile.directories()) {
+            for (Path each : LocalDirectories.all()) {
                 FileStore disk = Files.getFileStore(each);
                 free.put(disk.name(), disk.getTotalSpace() > 0 ? disk.getUsableSpace() : Double.POSITIVE_INFINITY);
             }

@@ -294,7 +294,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         if (context.sc().executorAllocationManager().isEmpty()) {
             return inDriver(run, start);
         }
-        NeededExecutors needed = NeededExecutors.of(run.experiment(), run.placement(), context.sc());
+        NeededExecutors needed = NeededExecutors.of(run.experiment(), run.placement(), run.output(), context.sc());
         try (ExecutorRequest request = new ExecutorRequest(context.sc(), needed.wanted())) {
             awaitExecutors(needed.fewest());
             return inDriver(run, start);

@@ -208,7 +208,7 @@ public record WorkerNeeds(
     }
 
     /** Each agent uploads one file at a time, and the driver only after them. The state of the model's own optimiser is one file. */
-    private double uploadBytes(GrantedMemory granted) {
+    public double uploadBytes(GrantedMemory granted) {
         double largest = Math.max(vectorBytes(), usesOwnOptimiser() ? stateBytes() : 0);
         return uploads ? granted.agents() * largest : 0;
     }

@@ -13,10 +13,12 @@ import java.util.stream.IntStream;
 import org.apache.commons.io.FileUtils;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.disk.TemporaryFile;
+import org.quorumsgd.disk.LocalDirectories;
+import org.quorumsgd.reading.Sources;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
@@ -46,10 +48,22 @@ final class VectorFileTest {
     void itWaitsForItsUploadInSparksLocalDirectory() throws IOException {
         List<File> waiting = new ArrayList<>();
 
-        VectorFile.write(store, file, Fence.NONE, vector, () -> waiting.addAll(staged()));
+        try (SparkSession running = Sources.session()) {
+            VectorFile.write(store, file, Fence.NONE, vector, () -> waiting.addAll(staged()));
+        }
 
         assertThat(waiting).isNotEmpty();
         assertThat(staged()).isEmpty();
+    }
+
+    @Test
+    void withoutSparkAnUploadNeedsNoneOfItsDirectories() throws IOException {
+        List<File> waiting = new ArrayList<>();
+
+        VectorFile.write(store, file, Fence.NONE, vector, () -> waiting.addAll(staged()));
+
+        assertThat(waiting).isEmpty();
+        assertThat(VectorFile.open(store, file).copy().sameBits(vector)).isTrue();
     }
 
     @Test
@@ -69,8 +83,10 @@ final class VectorFileTest {
             }
         };
 
-        assertThatThrownBy(() -> VectorFile.write(store, file, Fence.NONE, vector, givenUp))
-                .hasMessage("given up");
+        try (SparkSession running = Sources.session()) {
+            assertThatThrownBy(() -> VectorFile.write(store, file, Fence.NONE, vector, givenUp))
+                    .hasMessage("given up");
+        }
 
         assertThat(EVENTS).doesNotContain("close v.npy");
         assertThat(staged()).isEmpty();
@@ -88,7 +104,7 @@ final class VectorFileTest {
     }
 
     private static List<File> staged() {
-        return TemporaryFile.directories().stream()
+        return LocalDirectories.all().stream()
                 .map(local -> FileUtils.listFiles(local.toFile(), null, true))
                 .flatMap(Collection::stream)
                 .filter(each -> each.getName().equals("content"))

@@ -17,7 +17,6 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.experiment.Experiment;
-import org.quorumsgd.files.ObjectStores;
 import org.quorumsgd.python.ModelSize;
 import org.quorumsgd.resources.DynamicAllocation;
 import org.quorumsgd.resources.GrantedMemory;
@@ -109,7 +108,7 @@ class MemoryPreflightTest {
         var hadoop = new org.apache.hadoop.conf.Configuration();
         hadoop.set("fs.defaultFS", defaultFiles);
 
-        MemoryPreflight writing = ObjectStores.contain(output, hadoop) ? plain.uploading() : plain;
+        MemoryPreflight writing = plain.writingTo(output, hadoop);
 
         String disk = ByteSizes.text((long) (needs.diskBytes(granted) + moreMib * MIB));
         assertThat(writing.rows()).containsEntry("local disk", "up to " + disk + " for vectors");

@@ -246,6 +246,19 @@ final class MlflowHttpTest {
     }
 
     @Test
+    void aStoreOfArtifactsThatFailsAloneIsWaitedForOnce() throws IOException {
+        troubled = "/mlflow-artifacts/";
+        troubles.addAll(Collections.nCopies(20, 500));
+
+        assertThat(log()).isPresent();
+        assertThat(log()).isPresent();
+
+        assertThat(requests)
+                .filteredOn(request -> request.path().contains(troubled))
+                .hasSize(8 + 1);
+    }
+
+    @Test
     void aServerThatRestartsIsWaitedFor() throws Exception {
         int port = servers.get(0).getAddress().getPort();
         servers.remove(0).stop(0);
@@ -350,7 +363,7 @@ final class MlflowHttpTest {
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
             requests.add(new Request(
                     "127.0.0.1:" + exchange.getLocalAddress().getPort(), path, exchange.getRequestHeaders(), body));
-            Integer trouble = path.endsWith(troubled) ? troubles.poll() : null;
+            Integer trouble = path.contains(troubled) ? troubles.poll() : null;
             exchange.getResponseHeaders().set("Connection", "close");
             if (trouble == null) {
                 byte[] answer = new ObjectMapper()

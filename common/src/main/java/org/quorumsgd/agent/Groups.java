@@ -2,6 +2,7 @@ package org.quorumsgd.agent;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -30,6 +31,26 @@ public record Groups(int count) implements Serializable {
                         .mapToObj(member -> ofAgents.get(member * count + group))
                         .toList())
                 .toList();
+    }
+
+    /** Returns one group's part of values in agent order. */
+    public double[] part(double[] ofAgents, int group) {
+        return IntStream.range(0, ofAgents.length / count)
+                .mapToDouble(member -> ofAgents[member * count + group])
+                .toArray();
+    }
+
+    /** Puts the parts of all groups back in agent order. */
+    public double[] mergeParts(List<double[]> parts) {
+        return IntStream.range(0, count * parts.get(0).length)
+                .mapToDouble(agent -> parts.get(agent % count)[agent / count])
+                .toArray();
+    }
+
+    /** Returns a result for each group. Groups share nothing, so they are worked on in parallel. */
+    public <T> List<T> each(IntFunction<T> work) {
+        IntStream indices = IntStream.range(0, count);
+        return (count > 1 ? indices.parallel() : indices).mapToObj(work).toList();
     }
 
     /** Puts the groups' values back in agent order, which is the inverse of {@link #split}. */

@@ -1,8 +1,11 @@
 package org.quorumsgd.ensemble;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.schedule.Plateau;
 import org.quorumsgd.schedule.ReduceOnPlateau;
 
@@ -36,5 +39,23 @@ public record AgentLearningRates(
                     * (multipliers.isEmpty() ? 1 : multipliers.get(i)));
         }
         return factors;
+    }
+
+    /** Returns the agents' states after each has been evaluated, if they have. */
+    List<Plateau.State> after(List<Plateau.State> states, List<EvaluationSums> validation) {
+        if (plateau == null || validation.isEmpty()) {
+            return states;
+        }
+        List<Plateau.State> next = new ArrayList<>();
+        for (int i = 0; i < validation.size(); i++) {
+            next.add(plateau.next(states.get(i), validation.get(i).meanLoss()));
+        }
+        return next;
+    }
+
+    /** Returns their states after the scheduler has got a value of the reported model. */
+    List<Plateau.State> scheduled(List<Plateau.State> states, double value) {
+        return Collections.nCopies(
+                states.size(), Objects.requireNonNull(scheduler, "scheduler").next(states.get(0), value));
     }
 }

@@ -30,6 +30,7 @@ final class GroupRound implements Round {
      * @param exchangesNext whether the next one will
      * @param beta see {@link QuorumDynamics#next}, also for the learning rate
      * @param pull the factor of an outer step
+     * @param averaged see {@link QuorumStep}, also for the following two
      */
     record Shared(
             VectorStore store,
@@ -41,7 +42,10 @@ final class GroupRound implements Round {
             double beta,
             double learningRate,
             double momentumShare,
-            double pull) {}
+            double pull,
+            long averaged,
+            Compression back,
+            @Nullable SliceFunction measures) {}
 
     private final Shared shared;
     private final List<AgentReport> reports;
@@ -72,13 +76,20 @@ final class GroupRound implements Round {
         this.memory = new TreeMap<>(memory);
     }
 
-    /** Asks the rule for the gains and the update, and takes the {@link QuorumStep} with these arguments. */
-    QuorumStep.Taken exchange(long averaged, Compression back, @Nullable SliceFunction measures) {
+    /** Asks the rule for the gains and the update, and takes the {@link QuorumStep}. */
+    QuorumStep.Taken exchange() {
         QuorumRules rules = shared.rules;
         gains = rules.rule().gains(this);
         Update update = rules.rule().update(this);
         QuorumStep step = new QuorumStep(
-                gains, moves ? update : null, rules.reporting(), averaged, step(), rules.merging(), back, measures);
+                gains,
+                moves ? update : null,
+                rules.reporting(),
+                shared.averaged,
+                step(),
+                rules.merging(),
+                shared.back,
+                shared.measures);
         return step.take(shared.store, inputs, rules.isPiecewise());
     }
 

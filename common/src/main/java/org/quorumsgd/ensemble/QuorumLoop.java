@@ -1,15 +1,11 @@
 package org.quorumsgd.ensemble;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalDouble;
-import java.util.function.IntFunction;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
@@ -18,24 +14,16 @@ import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ParameterBlock;
-import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.Split;
-import org.quorumsgd.coupling.ElasticPull;
 import org.quorumsgd.coupling.Judgement;
-import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
-import org.quorumsgd.measure.UpdateAlignment;
 import org.quorumsgd.quorum.Merging;
-import org.quorumsgd.quorum.QuorumState;
-import org.quorumsgd.rule.CouplingRule;
 import org.quorumsgd.rule.Tensor;
 import org.quorumsgd.schedule.Pace;
 import org.quorumsgd.schedule.Period;
 import org.quorumsgd.schedule.Plateau;
-import org.quorumsgd.schedule.ReduceOnPlateau;
 import org.quorumsgd.schedule.RoundRule;
 import org.quorumsgd.vector.ExactSum;
-import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Vector;
 
@@ -53,8 +41,6 @@ public final class QuorumLoop implements TrainingLoop {
     private final Period period;
     private final RoundRule rule;
 
-    private final int agents;
-    private final Groups groups;
     /** Empty while a round runs: the driver holds the agents once. */
     private List<AgentReport> reports;
 
@@ -74,9 +60,9 @@ public final class QuorumLoop implements TrainingLoop {
 
     private final ReportedModel reported;
     private @Nullable SliceFunction measures;
-    private List<ExactSum> measured = List.of();
-    private Map<String, Double> ruleNumbers = Map.of();
     private List<Tensor> tensors = List.of();
+
+    private @Nullable Exchange last;
     private OptionalDouble usefulAgents = OptionalDouble.empty();
 
     /** Places the agents; q_0 is their centre. */
@@ -103,26 +89,19 @@ public final class QuorumLoop implements TrainingLoop {
         this.period = period;
         this.rule = Objects.requireNonNullElse(rules.roundRule(), period);
         this.reports = ensemble.start();
-        this.agents = reports.size();
-        this.groups = rules.groups();
-
         this.pace = resumed == null
                 ? Pace.START
                 : Objects.requireNonNullElse(resumed.pace(), new Pace(period.steps(resumed.rounds()), 0, 0, 0));
-        Judgement judgement = resumed == null ? judgementAtStart() : resumed.judgement();
+        AgentStandings standings = resumed == null && rules.judging().fromStart()
+                ? AgentStandings.of(ensemble, rules.judging(), reports, step(), Stopwatch.NONE)
+                : AgentStandings.still(resumed == null ? Judgement.NONE : resumed.judgement());
         this.gains = resumed == null || resumed.rule().gains().isEmpty()
-                ? gainsAt(pace.step(), judgement)
+                ? standings.gains(rules, reports.size(), step())
                 : resumed.rule().gains().stream()
                         .mapToDouble(Double::doubleValue)
                         .toArray();
-        List<List<AgentReport>> members = groups.split(reports);
-        CommonVectors atRest = CommonVectors.join(forEachGroup(group -> CommonVectors.of(ensemble.store()
-                .map(
-                        "centre at the start",
-                        vectors(members.get(group)),
-                        atRest(ofGroup(gains, group), rules.rule(), rules.reporting()))
-                .vectors())));
-        int dimension = vectors(reports).get(0).length();
+        CommonVectors atRest = Exchange.atRest(ensemble, rules, reports, gains);
+        int dimension = ensemble.position(reports.get(0)).length();
         describe(List.of(new ParameterBlock("parameters", dimension, ParameterBlock.Kind.OTHER)));
         this.state = resumed == null
                 ? new LoopState(
@@ -130,32 +109,18 @@ public final class QuorumLoop implements TrainingLoop {
                         atRest.quorum(),
                         atRest.average(),
                         1,
-                        Collections.nCopies(agents, Plateau.State.START),
-                        judgement)
+                        Collections.nCopies(reports.size(), Plateau.State.START),
+                        standings.judgement())
                 : resumed.in(ensemble.store());
         this.common = atRest.with(state.quorum(), state.average());
-        this.ofGroups = common.split(groups.count());
+        this.ofGroups = common.split(rules.groups().count());
         this.reported = new ReportedModel(
                 ensemble,
                 rules.reporting(),
                 new Reporting.Average(state.average(), state.averaged()),
                 reports,
-                groups,
+                rules.groups(),
                 rules.merging());
-    }
-
-    private static SliceFunction atRest(double[] gains, CouplingRule coupling, Reporting reporting) {
-        return (begin, agents) -> {
-            Vector centre = CentreAndSpread.of(agents.subList(0, gains.length)).centre();
-            CommonVectors means = CommonVectors.means(centre, agents, gains);
-            QuorumState quorum = coupling.start(means.weightedCentre());
-            Vector average = reporting.sourceOf(quorum.quorum(), means.centre());
-            return new SliceFunction.Result(means.with(quorum, average).list(), List.of());
-        };
-    }
-
-    private Judgement judgementAtStart() {
-        return rules.judging().fromStart() ? judgement(judgeAgents()) : Judgement.NONE;
     }
 
     /** One round; after a divergence there are no reports. */
@@ -168,137 +133,82 @@ public final class QuorumLoop implements TrainingLoop {
     public RoundRecord advance(Stopwatch evaluation) {
         keepBesideItsOwn(List.of()); // This exchange can reuse the room of what is no longer retained.
 
-        RoundRule.Round round = rule.decide(state.rounds(), pace);
-        List<Double> factors = rules.learningRates().factors(state.plateaus(), round.rateFactor());
-        List<Double> learningRates = learningRates(factors);
-        // One coupling step for all agents, or the pulls would not cancel in the centre (Boffi & Slotine 2020, sec.
-        // 3.4).
-        double commonRate = Collections.min(learningRates);
-        boolean exchange = period.exchangesBefore(state.rounds());
-        Pull pull = exchange ? pull(round, commonRate) : Pull.none(agents);
-        boolean isWhole = round.couplingRate().isPresent() && ElasticPull.isWhole(pull.strength());
-        RoundPlan plan = new RoundPlan(
-                state.rounds(),
-                round.steps(),
-                isWhole ? 0 : pull.strength(),
-                exchange ? commonRate * rules.velocityGain() : 0,
-                factors,
-                isWhole || (exchange && rules.rule().beginsAtQuorum()),
-                round.isSteered() ? statistics() : null,
-                rules.delay().of(step(), round.steps()));
+        // The rule decides the steps, the learning rates eta^i and the pull alpha.
+        RoundStart start = RoundStart.of(
+                agentRules, rules, period, rule.decide(rounds(), pace), state, step(), gains, this::statistics);
+
+        // Each agent is pulled, x^i <- x^i - alpha (x^i - q), and takes its steps.
+        stepAgents(start);
+        AgentStandings standings = rules.judging().isDue(step(), start.endStep())
+                ? AgentStandings.of(ensemble, rules.judging(), reports, start.endStep(), evaluation)
+                : AgentStandings.still(state.judgement());
+        double[] losses = reports.stream().mapToDouble(AgentReport::trainLoss).toArray();
+        pace = rule.afterSteps(pace, rounds(), start.decided().steps(), losses);
+
+        // Their mean xbar moves the quorum variable q.
+        Exchange exchange = exchange(start, standings.gains(rules, reports.size(), start.endStep()));
+
+        // The spread around xbar steers the next round.
+        RoundRecord record = RoundRecord.of(start, reports, standings, exchange, common.centre());
+        Synchronization measured = record.synchronization();
+        pace = rule.afterExchange(
+                pace, start.decided().steps(), measured.spread(), measured.centreNorm(), start.scheduledRate());
+        carryOver(start, standings, exchange);
+        return record;
+    }
+
+    private void stepAgents(RoundStart start) {
         CommonSignal signal = new CommonSignal(quorum(), common.velocity());
         reports = List.of();
-        List<AgentReport> next = ensemble.round(plan, signal);
-        next.forEach(report -> DivergedException.refuse(state.rounds(), report));
-        double lastRate = agentRules.learningRate().at(step() + plan.localSteps() - 1)
-                * (factors.isEmpty() ? 1 : Collections.min(factors));
-        return complete(round, plan.fromQuorum(), next, learningRates, pull, lastRate, evaluation);
-    }
-
-    private Pull pull(RoundRule.Round round, double rate) {
-        return Pull.of(gains, round.couplingRate().orElse(rate), rate)
-                .within(rules.betaLimit(), agents / groups.count());
-    }
-
-    private RoundRecord complete(
-            RoundRule.Round round,
-            boolean beganTogether,
-            List<AgentReport> next,
-            List<Double> learningRates,
-            Pull pull,
-            double lastRate,
-            Stopwatch evaluation) {
+        List<AgentReport> next = ensemble.round(start.plan(), signal);
+        next.forEach(report -> DivergedException.refuse(rounds(), report));
         reports = next;
-        int localSteps = round.steps();
-        long nextStep = step() + localSteps;
+    }
 
-        List<EvaluationSums> verdicts =
-                rules.judging().isDue(step(), nextStep) ? evaluation.time(this::judgeAgents) : List.of();
-        Judgement judgement = verdicts.isEmpty() ? state.judgement() : judgement(verdicts, nextStep);
-        double[] configured = gainsAt(nextStep, judgement);
-        pace = rule.afterSteps(
-                pace,
-                state.rounds(),
-                localSteps,
-                next.stream().mapToDouble(AgentReport::trainLoss).toArray());
-        List<List<AgentReport>> members = groups.split(next);
+    /** @param configured the gains of the next round */
+    private Exchange exchange(RoundStart start, double[] configured) {
+        int members = reports.size() / rules.groups().count();
         GroupRound.Shared shared = new GroupRound.Shared(
                 ensemble.store(),
                 tensors,
                 rules,
-                nextStep,
-                period.exchangesBefore(state.rounds()),
-                period.exchangesBefore(state.rounds() + 1),
-                pull.strength() * members.get(0).size(),
-                lastRate,
+                start.endStep(),
+                period.exchangesBefore(rounds()),
+                period.exchangesBefore(rounds() + 1),
+                start.pull().strength() * members,
+                start.lastRate(),
                 rule.momentumShare(pace),
-                round.pull().orElse(1));
-        List<GroupRound> ended = forEachGroup(group -> new GroupRound(
-                shared,
-                members.get(group),
-                vectors(members.get(group)),
-                ofGroups.get(group),
-                ofGroup(configured, group),
-                state.rule().memory(group)));
-        List<QuorumStep.Taken> taken = forEachGroup(group -> ended.get(group)
-                .exchange(state.averaged(), agentRules.compression().back(), measures));
-        if (!taken.stream().allMatch(group -> Double.isFinite(group.quorumNorm()))) {
+                start.decided().pull().orElse(1),
+                state.averaged(),
+                agentRules.compression().back(),
+                measures);
+        Exchange exchange = Exchange.of(ensemble, shared, reports, ofGroups, configured, state.rule());
+        if (!exchange.isFinite()) {
             reports = List.of();
-            throw new DivergedException(
-                    "Diverged in round " + (state.rounds() + 1) + ": the quorum variable is not finite");
+            throw new DivergedException("Diverged in round " + (rounds() + 1) + ": the quorum variable is not finite");
         }
-
-        measured = taken.get(0).measured();
-        ofGroups = taken.stream().map(QuorumStep.Taken::vectors).toList();
+        ofGroups = exchange.ofGroups();
         common = CommonVectors.join(ofGroups);
-        RoundRecord record = new RoundRecord(
-                state.rounds(),
-                nextStep,
-                learningRates,
-                Pull.mean(pull.gains()),
-                Arrays.stream(pull.gains()).boxed().toList(),
-                meanOf(next, AgentReport::trainLoss),
-                meanOf(next, AgentReport::gradientNorm),
-                Synchronization.within(
-                        groups,
-                        taken.stream().map(QuorumStep.Taken::synchronization).toList()),
-                common.centre(),
-                updateCosine(members, taken),
-                next,
-                verdicts,
-                null);
-        pace = rule.afterExchange(
-                pace,
-                localSteps,
-                record.synchronization().spread(),
-                record.synchronization().centreNorm(),
-                (Collections.min(learningRates) + lastRate) / 2 / round.rateFactor());
-        gains = inAgentOrder(ended.stream().map(GroupRound::decidedGains).toList());
-        usefulAgents = beganTogether && groups.count() == 1 && taken.get(0).fromQuorum() > 0
-                ? OptionalDouble.of(UpdateAlignment.usefulAgents(
-                        agents, record.synchronization().spread(), taken.get(0).fromQuorum()))
-                : OptionalDouble.empty();
-        ruleNumbers = ended.get(0).reported();
+        return exchange;
+    }
 
+    /** Makes the state from which the next round begins. */
+    private void carryOver(RoundStart start, AgentStandings standings, Exchange exchange) {
+        last = exchange;
+        gains = exchange.gains();
+        usefulAgents = start.plan().fromQuorum() ? exchange.usefulAgents() : OptionalDouble.empty();
         keepBesideItsOwn(List.of());
-        long averaged = rules.reporting().nextCount(state.averaged(), nextStep);
-        reported.next(new Reporting.Average(common.average(), averaged), next);
+        long averaged = rules.reporting().nextCount(state.averaged(), start.endStep());
+        reported.next(new Reporting.Average(common.average(), averaged), reports);
         state = new LoopState(
-                state.rounds() + 1,
+                rounds() + 1,
                 common.quorum(),
                 common.average(),
                 averaged,
-                plateaus(verdicts),
-                judgement,
+                rules.learningRates().after(state.plateaus(), standings.validation()),
+                standings.judgement(),
                 rules.roundRule() == null ? null : pace,
-                new RuleState(
-                        ended.stream().allMatch(group -> group.memory().isEmpty())
-                                ? List.of()
-                                : ended.stream().map(GroupRound::memory).toList(),
-                        Arrays.equals(gains, configured)
-                                ? List.of()
-                                : Arrays.stream(gains).boxed().toList()));
-        return record;
+                exchange.rule());
     }
 
     /** Tells the rule the model's tensors. Without this call, it sees one that has all parameters. */
@@ -325,7 +235,7 @@ public final class QuorumLoop implements TrainingLoop {
 
     @Override
     public Map<String, Double> ruleNumbers() {
-        return ruleNumbers;
+        return last == null ? Map.of() : last.ruleNumbers();
     }
 
     @Override
@@ -337,7 +247,7 @@ public final class QuorumLoop implements TrainingLoop {
     public OptionalDouble nextPull() {
         RoundRule.Round round = rule.decide(state.rounds(), pace);
         return round.couplingRate().isPresent()
-                ? OptionalDouble.of(pull(round, 0).strength())
+                ? OptionalDouble.of(RoundStart.pull(rules, round, gains, 0).strength())
                 : round.pull();
     }
 
@@ -348,45 +258,6 @@ public final class QuorumLoop implements TrainingLoop {
                 : OptionalDouble.empty();
     }
 
-    /** Groups share nothing, so they are worked on in parallel. */
-    private <T> List<T> forEachGroup(IntFunction<T> work) {
-        IntStream indices = IntStream.range(0, groups.count());
-        return (groups.count() > 1 ? indices.parallel() : indices)
-                .mapToObj(work)
-                .toList();
-    }
-
-    /** Returns the gains in agent order. Success counts within an agent's group. */
-    private double[] gainsAt(long atStep, Judgement judgement) {
-        return inAgentOrder(groups.split(judgement.measures()).stream()
-                .map(measures ->
-                        rules.gains().at(atStep, agents / groups.count(), new Judgement(judgement.step(), measures)))
-                .toList());
-    }
-
-    private double[] inAgentOrder(List<double[]> each) {
-        return IntStream.range(0, agents)
-                .mapToDouble(agent -> each.get(agent % groups.count())[agent / groups.count()])
-                .toArray();
-    }
-
-    private double[] ofGroup(double[] ofAgents, int group) {
-        return IntStream.range(0, agents / groups.count())
-                .mapToDouble(member -> ofAgents[member * groups.count() + group])
-                .toArray();
-    }
-
-    /** Returns the mean over the groups. */
-    private static double updateCosine(List<List<AgentReport>> members, List<QuorumStep.Taken> taken) {
-        return Pull.mean(IntStream.range(0, taken.size())
-                .mapToDouble(group -> UpdateAlignment.cosine(
-                        members.get(group).stream()
-                                .mapToDouble(AgentReport::updateNorm)
-                                .toArray(),
-                        taken.get(group).centreMove()))
-                .toArray());
-    }
-
     /** Lets the following exchanges apply a function to the centre and the agents' positions, while they have them at hand; null for none. */
     public void measureInExchange(@Nullable SliceFunction function) {
         measures = function;
@@ -394,7 +265,7 @@ public final class QuorumLoop implements TrainingLoop {
 
     /** Returns the sums of that function for the first group in the last round, or none. */
     public List<ExactSum> measured() {
-        return measured;
+        return last == null ? List.of() : last.measured();
     }
 
     /** Keeps these vectors in the store until the next call, although the loop no longer needs them. */
@@ -410,62 +281,14 @@ public final class QuorumLoop implements TrainingLoop {
         ensemble.store().keepOnly(needed);
     }
 
-    private List<Plateau.State> plateaus(List<EvaluationSums> verdicts) {
-        Plateau plateau = rules.learningRates().plateau();
-        if (plateau == null || verdicts.isEmpty()) {
-            return state.plateaus();
-        }
-        List<Plateau.State> next = new ArrayList<>();
-        for (int i = 0; i < verdicts.size(); i++) {
-            next.add(plateau.next(state.plateaus().get(i), verdicts.get(i).meanLoss()));
-        }
-        return next;
-    }
-
     @Override
     public void stepScheduler(double value) {
-        ReduceOnPlateau scheduler = Objects.requireNonNull(rules.learningRates().scheduler(), "scheduler");
-        state = state.withPlateaus(
-                Collections.nCopies(agents, scheduler.next(state.plateaus().get(0), value)));
-    }
-
-    private List<Double> learningRates(List<Double> factors) {
-        double common = agentRules.learningRate().at(step());
-        return factors.isEmpty()
-                ? Collections.nCopies(agents, common)
-                : factors.stream().map(factor -> common * factor).toList();
-    }
-
-    /** Positions, then velocities. */
-    private List<Vector> vectors(List<AgentReport> members) {
-        List<Vector> vectors = new ArrayList<>(2 * members.size());
-        members.forEach(report -> vectors.add(ensemble.position(report)));
-        members.forEach(report -> vectors.add(ensemble.velocity(report)));
-        return vectors;
+        state = state.withPlateaus(rules.learningRates().scheduled(state.plateaus(), value));
     }
 
     /** Each agent's own. */
     List<Model> models() {
-        return reports.stream()
-                .map(report -> new Model(ensemble.position(report), HeapVector.owning(report.statistics())))
-                .toList();
-    }
-
-    private List<EvaluationSums> judgeAgents() {
-        return ModelEvaluation.of(
-                ensemble, "evaluation of each agent on the validation split", Split.VALIDATION, models());
-    }
-
-    private Judgement judgement(List<EvaluationSums> verdicts) {
-        return judgement(verdicts, step());
-    }
-
-    private Judgement judgement(List<EvaluationSums> verdicts, long atStep) {
-        List<Double> measures = new ArrayList<>();
-        for (int i = 0; i < verdicts.size(); i++) {
-            measures.add(rules.judging().success().of(reports.get(i), verdicts.get(i)));
-        }
-        return new Judgement(atStep, measures);
+        return AgentStandings.models(ensemble, reports);
     }
 
     @Override
@@ -513,13 +336,5 @@ public final class QuorumLoop implements TrainingLoop {
     /** The agents' last reports, in agent order; none after a divergence. */
     public List<AgentReport> reports() {
         return reports;
-    }
-
-    private static double meanOf(List<AgentReport> reports, ToDoubleFunction<AgentReport> measure) {
-        double sum = 0;
-        for (AgentReport report : reports) {
-            sum += measure.applyAsDouble(report);
-        }
-        return sum / reports.size();
     }
 }

@@ -1,6 +1,8 @@
 package org.quorumsgd.ensemble;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.EvaluationSums;
@@ -40,6 +42,29 @@ public record RoundRecord(
         List<AgentReport> reports,
         List<EvaluationSums> agentValidation,
         @Nullable Asynchrony asynchrony) {
+
+    /** Returns the record of a synchronous round. */
+    static RoundRecord of(
+            RoundStart start, List<AgentReport> reports, AgentStandings standings, Exchange exchange, Vector centre) {
+        return new RoundRecord(
+                start.plan().round(),
+                start.endStep(),
+                start.learningRates(),
+                Pull.mean(start.pull().gains()),
+                Arrays.stream(start.pull().gains()).boxed().toList(),
+                meanOf(reports, AgentReport::trainLoss),
+                meanOf(reports, AgentReport::gradientNorm),
+                exchange.synchronization(),
+                centre,
+                exchange.updateCosine(),
+                reports,
+                standings.validation(),
+                null);
+    }
+
+    private static double meanOf(List<AgentReport> reports, ToDoubleFunction<AgentReport> measure) {
+        return reports.stream().mapToDouble(measure).reduce(0, Double::sum) / reports.size();
+    }
 
     /** The mean of the agents' learning rates. */
     public double learningRate() {

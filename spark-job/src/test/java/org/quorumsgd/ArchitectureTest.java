@@ -1,6 +1,10 @@
 package org.quorumsgd;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -31,6 +35,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
+import org.quorumsgd.config.StatedSettings;
 
 /** The arrows of the project, and which package alone may know which of the large libraries. */
 @AnalyzeClasses(packages = "org.quorumsgd", importOptions = DoNotIncludeTests.class)
@@ -160,6 +165,15 @@ final class ArchitectureTest {
             .dependOnClassesThat()
             .haveFullyQualifiedName("com.fasterxml.jackson.annotation.JsonTypeInfo")
             .because("files come from anyone; Java serialization is for Spark's tasks alone, and Spark does it");
+
+    @ArchTest
+    static final ArchRule onlyPlanningResolvesWhatTheUserHasStated = noClasses()
+            .that()
+            .resideOutsideOfPackages("..quorumsgd.config..", "..quorumsgd.plan..", "..quorumsgd.workload..")
+            .should()
+            .callMethodWhere(target(owner(type(StatedSettings.class)))
+                    .and(target(nameMatching("for[A-Z].*|withChoicesOf|resuming"))))
+            .because("a run executes the configuration that check has shown");
 
     /** A reader that branched on a version would keep an earlier release's code alive. */
     @ArchTest

@@ -11,19 +11,15 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalDouble;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A complete, checked and immutable set of values, one for every key of {@link Keys}. {@link ConfigurationLoader} makes
- * it; two configurations are equal when all their values are.
+ * A complete, checked and immutable set of values, one for every key of {@link Keys}, into which {@link StatedSettings} have been resolved.
+ * Two configurations are equal when all their values are.
  */
 public final class Configuration implements Serializable {
     private static final long serialVersionUID = 1L;
@@ -32,60 +28,19 @@ public final class Configuration implements Serializable {
 
     private final transient List<Key<?>> keys;
     private transient volatile @Nullable RuleTraits rule;
-    /** What the user has given. */
-    private final transient Map<Key<?>, Object> stated;
-
-    /** Whether the table preset or a Python model chooses the rest. */
-    private final transient boolean chooses;
+    private final transient StatedSettings stated;
 
     /** The chosen keys with their reasons. */
     private final transient Map<Key<?>, String> chosen;
 
-    private final transient Typed typed;
-
-    /**
-     * What the text says beyond its values.
-     *
-     * @param asksForEpochs whether the user expects {@code epochs} to decide the length of the run
-     * @param doubts warnings of what is probably mistyped
-     */
-    record Typed(boolean asksForEpochs, List<String> doubts) {
-        static final Typed PLAIN = new Typed(false, List.of());
-    }
-
-    /** Takes what the user has given, where nothing else is chosen. */
-    static Configuration stated(Map<Key<?>, Object> stated) {
-        Map<Key<?>, Object> given = new HashMap<>(stated);
-        CrossChecks.addDependentDefaults(given);
-        return new Configuration(given, stated, false, Map.of(), Typed.PLAIN);
-    }
-
-    /** @param given the stated values and the chosen ones */
-    static Configuration chosen(
-            Map<Key<?>, Object> stated, Map<Key<?>, Object> given, Function<Key<?>, String> reasons) {
-        Map<Key<?>, String> chosen = new LinkedHashMap<>();
-        Keys.all().stream()
-                .filter(key -> given.containsKey(key) && !stated.containsKey(key))
-                .forEach(key -> chosen.put(key, reasons.apply(key)));
-        CrossChecks.addDependentDefaults(given);
-        return new Configuration(given, stated, true, chosen, Typed.PLAIN);
-    }
-
     /** The values by key; a key that is missing takes its default. */
     Configuration(Map<Key<?>, Object> given) {
-        this(given, given, false, Map.of(), Typed.PLAIN);
+        this(given, StatedSettings.ofResolved(given), Map.of());
     }
 
-    private Configuration(
-            Map<Key<?>, Object> given,
-            Map<Key<?>, Object> stated,
-            boolean chooses,
-            Map<Key<?>, String> chosen,
-            Typed typed) {
-        this.stated = Map.copyOf(stated);
-        this.chooses = chooses;
+    Configuration(Map<Key<?>, Object> given, StatedSettings stated, Map<Key<?>, String> chosen) {
+        this.stated = stated;
         this.chosen = chosen;
-        this.typed = typed;
         Map<Key<?>, Object> complete = new LinkedHashMap<>();
         for (Key<?> key : Keys.all()) {
             Object value = given.get(key);
@@ -106,129 +61,22 @@ public final class Configuration implements Serializable {
         return new Configuration(Map.of());
     }
 
-    /**
-     * Returns the configuration for a table of this size. With the table preset, the keys that the user has not given follow the size; any
-     * other configuration stays as it is.
-     *
-     * @throws InvalidInputException if what was given does not go with what is chosen
-     */
-    public Configuration forTable(TableSize size) {
-        return chooses ? checked(AutomaticSettings.complete(stated, size)) : this;
+    /** Returns what the user has given, from which another configuration can be resolved. */
+    public StatedSettings stated() {
+        return stated;
     }
 
-    /**
-     * Returns the configuration of a Python model or of the preset resnet with the coupling that suits its work. Any other stays as it is.
-     *
-     * @param ownRate the learning rate of a Python model's own optimiser, if it has one
-     */
-    public Configuration with(LongRounds rounds, OptionalDouble ownRate) {
-        return chooses && value(Keys.MODEL_PRESET) != ModelPreset.TABLE
-                ? checked(AutomaticSettings.coupled(this, stated, rounds, ownRate, 0))
-                : this;
+    Map<Key<?>, Object> values() {
+        return values;
     }
 
-    /** Does the same for a Python model with settings of its own. */
-    public Configuration with(LongRounds rounds, OptionalDouble ownRate, ModelSettings settings) {
-        if (!chooses) {
-            return this;
-        }
-        Map<Key<?>, Object> given = settings.beside(stated, rounds.examples());
-        Configuration coupled = AutomaticSettings.coupled(
-                this, given, rounds, ownRate, Objects.requireNonNullElse(settings.fineTuned(), 0L));
-        Map<Key<?>, String> reasons = new LinkedHashMap<>();
-        Keys.all().stream()
-                .filter(key -> given.containsKey(key) && !states(key))
-                .forEach(key -> reasons.put(key, ModelSettings.REASON));
-        reasons.putAll(coupled.chosen);
-        return checked(new Configuration(coupled.values, stated, true, reasons, Typed.PLAIN));
-    }
-
-    private Configuration checked(Configuration complete) {
-        KeyProblems problems = new KeyProblems();
-        problems.checkTogether(complete);
-        problems.throwIfAny();
-        return derived(complete);
-    }
-
-    private Configuration derived(Configuration other) {
-        return other.typed(typed);
-    }
-
-    Configuration typed(Typed other) {
-        return other.equals(typed) ? this : new Configuration(values, stated, chooses, chosen, other);
-    }
-
-    Typed typed() {
-        return typed;
-    }
-
-    /** Returns whether most keys are stated, as in the reference or in what {@link #render} writes, so that stating one shows no intent. */
-    public boolean statesMostKeys() {
-        return 2 * stated.size() >= Keys.all().size();
-    }
-
-    /** Returns the configuration in which all keys that a preset would choose have the values of another. */
-    public Configuration withChoicesOf(Configuration earlier) {
-        return chooses ? derived(earlier.below(stated, stated.keySet())) : this;
-    }
-
-    /**
-     * Returns the configuration that continues a run: that run's values, below the stated ones that a run does not keep. Unless a preset or a
-     * Python model chooses them, the keys that decide no result are as they are given here.
-     *
-     * @param withDefaults whether the same holds for all other keys
-     */
-    public Configuration resuming(Configuration recorded, boolean withDefaults) {
-        Map<Key<?>, Object> own = new HashMap<>(stated);
-        for (Key<?> key : chooses ? List.<Key<?>>of() : keys) {
-            boolean isPlanned = recorded.decidesResult(key) || key.equals(Keys.EPOCHS);
-            if (!isPlanned || (withDefaults && !(key.equals(Keys.MODEL_BACKEND) && leavesBackendOpen()))) {
-                own.put(key, value(key));
-            }
-        }
-        own.keySet().removeIf(Key::isKept);
-        return recorded.below(own, stated.keySet()).typed(typed).withRuleLoaded();
-    }
-
-    /** @param meant the keys that count as stated even at their default */
-    private Configuration below(Map<Key<?>, Object> others, Set<Key<?>> meant) {
-        Map<Key<?>, Object> all = new HashMap<>(values);
-        all.putAll(others);
-        // To state these makes a run stricter, and its checkpoints' interval fixed.
-        for (Key<?> key : List.of(Keys.PYTHON_REPRODUCIBLE, Keys.CHECKPOINT_EVERY_SECONDS)) {
-            if (!meant.contains(key)) {
-                all.remove(key, key.defaultValue());
-            }
-        }
-        return new Configuration(all);
-    }
-
-    /** Returns whether both native backends have the preset and none is stated, so that a run may take the one that can use its GPUs. */
-    public boolean leavesBackendOpen() {
-        return !states(Keys.MODEL_BACKEND)
-                && value(Keys.PROBLEM) == ProblemName.IMAGES
-                && List.of(ModelPreset.MLP, ModelPreset.LENET, ModelPreset.BOFFI_CNN)
-                        .contains(value(Keys.MODEL_PRESET));
-    }
-
-    /** Returns the configuration with another backend. Call it before {@link #forTable}. */
-    public Configuration withBackend(Backend backend) {
-        return with(Keys.MODEL_BACKEND, backend);
-    }
-
-    /** Returns the configuration with these agents stated. Call it before {@link #forTable}. */
-    public Configuration withAgents(int agents) {
-        return with(Keys.AGENTS, agents);
+    Map<Key<?>, String> reasons() {
+        return chosen;
     }
 
     /** Returns whether it describes simulations, and no training. */
     public boolean simulates() {
         return value(Keys.PROBLEM) == ProblemName.SIMULATION;
-    }
-
-    /** Returns the configuration with {@code problem = simulation}. */
-    public Configuration asSimulation() {
-        return simulates() ? this : with(Keys.PROBLEM, ProblemName.SIMULATION);
     }
 
     /** Returns the training whose update rules a simulation follows at one of its gains. */
@@ -241,21 +89,10 @@ public final class Configuration implements Serializable {
         return value(Keys.START_FROM).equals(Optional.of("last-night"));
     }
 
-    /** Returns the configuration with another warm start, or with none. Call it before {@link #forTable}. */
-    public Configuration startingFrom(Optional<String> run) {
-        return with(Keys.START_FROM, run);
-    }
-
     /** Returns the result of {@link #only} with a time column. Rows are still held out at random, so that the newest are trained on. */
     public Configuration withTimeColumn(String column) {
         return replacing(
                 Map.of(Keys.DATA_TIME_COLUMN, Optional.of(column), Keys.DATA_SPLIT_BY, Optional.of(SplitBy.RANDOM)));
-    }
-
-    private <T> Configuration with(Key<T> key, T value) {
-        Map<Key<?>, Object> given = new HashMap<>(stated);
-        given.put(key, value);
-        return derived(AutomaticSettings.complete(given, TableSize.UNKNOWN));
     }
 
     /** Replaces some values, and chooses nothing anew. */
@@ -298,24 +135,12 @@ public final class Configuration implements Serializable {
     }
 
     /**
-     * Loads the class that {@code algorithm} names, if any. Its defaults then count as stated. Call it before {@link #forTable}.
+     * Loads the class that {@code algorithm} names, if any. Its defaults then count as stated, so the rest is resolved anew.
      *
      * @throws InvalidInputException if it is no rule, or if it refuses the configuration
      */
     public Configuration withRuleLoaded() {
-        if (knowsRule()) {
-            return this;
-        }
-        String name = algorithm();
-        Map<Key<?>, Object> given = new HashMap<>(stated);
-        given.keySet().retainAll(values.keySet()); // an option that is null gets its default
-        given.put(Keys.RULE_CLASS, new RuleClass(name, true));
-        RuleSettings settings = RuleTraits.of(given).settings;
-        Problems problems = new Problems();
-        settings.checkOptions(name, problems);
-        problems.throwIfAny();
-        settings.defaults().forEach(given::putIfAbsent);
-        return checked(AutomaticSettings.complete(given, TableSize.UNKNOWN));
+        return knowsRule() ? this : stated.withRuleLoaded(algorithm(), values.keySet());
     }
 
     /** Returns whether several agents run QSGD, EASGD or SD-QSGD in steered rounds. */
@@ -340,7 +165,7 @@ public final class Configuration implements Serializable {
 
     /** Returns whether the user has given the key. */
     public boolean states(Key<?> key) {
-        return stated.containsKey(key);
+        return stated.has(key);
     }
 
     /** Returns the keys whose values the table preset chooses, because the user has not given them. */

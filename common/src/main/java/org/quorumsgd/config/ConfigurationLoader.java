@@ -227,7 +227,7 @@ public final class ConfigurationLoader {
             String name = BatchSection.shown(Objects.requireNonNull(leaves.get(Keys.ALGORITHM.name())));
             given.put(Keys.RULE_CLASS, new RuleClass(name, false));
         }
-        Configuration configuration = AutomaticSettings.complete(given, TableSize.UNKNOWN);
+        Configuration configuration = StatedSettings.of(given).beforeData();
         if (file.isPresent()) {
             problems.checkTogether(configuration);
         }
@@ -236,8 +236,8 @@ public final class ConfigurationLoader {
             doubts.forEach(problems::add);
         }
         problems.throwIfAny();
-        return configuration.typed(
-                new Configuration.Typed(asksForEpochs(configuration, List.of(set, above)), List.copyOf(doubts)));
+        var typed = new StatedSettings.Typed(asksForEpochs(configuration, List.of(set, above)), List.copyOf(doubts));
+        return new Configuration(configuration.values(), configuration.stated().typed(typed), configuration.reasons());
     }
 
     /** A layer above the file that gives only {@code rounds}, as a short trial does, replaces the epochs on purpose. */
@@ -247,7 +247,8 @@ public final class ConfigurationLoader {
                 .filter(layer -> layer.containsKey(Keys.EPOCHS.name()) || layer.containsKey(Keys.ROUNDS.name()))
                 .findFirst()
                 .map(layer -> layer.containsKey(Keys.EPOCHS.name()))
-                .orElse(configuration.states(Keys.EPOCHS) && !configuration.statesMostKeys());
+                .orElse(configuration.states(Keys.EPOCHS)
+                        && !configuration.stated().hasMostKeys());
     }
 
     private static Config overDefaults(Config config) {

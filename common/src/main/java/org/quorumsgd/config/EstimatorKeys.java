@@ -102,7 +102,9 @@ public final class EstimatorKeys {
         Set<Key<?>> keys = new HashSet<>(List.of(Keys.MODEL_LOSS, Keys.OUTPUT_DIR));
         keys.addAll(OF_IMAGES);
         for (long rows : new long[] {100, 10_000_000}) {
-            keys.addAll(DEFAULTS.forTable(new TableSize(rows, rows / 4, 10)).chosenKeys());
+            keys.addAll(DEFAULTS.stated()
+                    .forTable(new TableSize(rows, rows / 4, 10))
+                    .chosenKeys());
         }
         return keys;
     }

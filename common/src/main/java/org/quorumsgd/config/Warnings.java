@@ -13,10 +13,10 @@ final class Warnings {
     private Warnings() {}
 
     static List<String> of(Configuration configuration) {
-        List<String> warnings = new ArrayList<>(configuration.typed().doubts());
+        List<String> warnings = new ArrayList<>(configuration.stated().typed().doubts());
         configuration.instability().ifPresent(warnings::add);
         topK(configuration).ifPresent(warnings::add);
-        if (configuration.typed().asksForEpochs()
+        if (configuration.stated().typed().asksForEpochs()
                 && configuration.value(Keys.ROUNDS).isPresent()
                 && !configuration.simulates()) {
             warnings.add(
@@ -57,7 +57,7 @@ final class Warnings {
     /** A stated default counts too, unless it turns something off or the file lists most keys. */
     private static Optional<String> unused(Configuration configuration, Key<?> key) {
         boolean isMeant = !configuration.value(key).equals(key.defaultValue())
-                || (!configuration.statesMostKeys()
+                || (!configuration.stated().hasMostKeys()
                         && !OFF.matcher(configuration.text(key)).matches());
         return configuration.states(key) && isMeant ? Effects.warning(configuration, key) : Optional.empty();
     }

@@ -87,7 +87,8 @@ final class EffectsTest {
         String model = "model.python = \"m.py:f\", data.path = t.csv, algorithm = qsgd, coupling.gain = 10";
 
         assertThat(load(model)
-                        .with(new LongRounds(400, false), OptionalDouble.empty())
+                        .stated()
+                        .forNetwork(new LongRounds(400, false), OptionalDouble.empty())
                         .value(Keys.COUPLING_PERIOD))
                 .isEqualTo(1);
     }
@@ -105,7 +106,7 @@ final class EffectsTest {
                         load("rounds = 5", "epochs=3"),
                         load("", "epochs=3", "rounds=5"),
                         load(load("rounds = 5").render(), "epochs=3"),
-                        table.startingFrom(Optional.empty()).forTable(TableSize.UNKNOWN)))
+                        table.stated().with(Keys.START_FROM, Optional.empty()).forTable(TableSize.UNKNOWN)))
                 .allSatisfy(each -> assertThat(each.warnings())
                         .containsExactly("epochs has no effect on the length of the run with rounds = 5"));
     }
@@ -117,7 +118,7 @@ final class EffectsTest {
         assertThat(List.of(
                         trial,
                         load(trial.render()),
-                        trial.withChoicesOf(trial),
+                        trial.stated().withChoicesOf(trial),
                         load("rounds = 5", "epochs=3", "rounds=null")))
                 .flatMap(Configuration::warnings)
                 .noneMatch(warning -> warning.startsWith("epochs"));

@@ -15,6 +15,7 @@ final class EffortTest {
     private static Configuration withMinority(double share, String... settings) {
         return ConfigurationLoader.fromText(
                         "agents = 8, model.preset = table, data.table = rows", "test", List.of(settings))
+                .stated()
                 .forTable(new TableSize(20_000, 5000, 300, true, share, 0, List.of()));
     }
 

@@ -19,7 +19,7 @@ final class LongRoundsTest {
     }
 
     private static Configuration chosen(String text, long examples) {
-        return load(text).with(new LongRounds(examples, false), OptionalDouble.empty());
+        return load(text).stated().forNetwork(new LongRounds(examples, false), OptionalDouble.empty());
     }
 
     @ParameterizedTest
@@ -111,7 +111,8 @@ final class LongRoundsTest {
     @Test
     void aLargeModelKeepsItsLongRounds() {
         assertThat(load(PYTHON)
-                        .with(new LongRounds(50_000, false, true, false, true, false), OptionalDouble.empty())
+                        .stated()
+                        .forNetwork(new LongRounds(50_000, false, true, false, true, false), OptionalDouble.empty())
                         .value(Keys.ALGORITHM))
                 .isEqualTo(Algorithm.DILOCO);
     }
@@ -122,7 +123,8 @@ final class LongRoundsTest {
                         .value(Keys.OUTER_MOMENTUM))
                 .isZero();
         assertThat(load(PYTHON + "algorithm = diloco")
-                        .with(new LongRounds(50_000, false, false, false, false, false), OptionalDouble.of(0.1))
+                        .stated()
+                        .forNetwork(new LongRounds(50_000, false, false, false, false, false), OptionalDouble.of(0.1))
                         .value(Keys.OUTER_MOMENTUM))
                 .isZero();
     }
@@ -137,7 +139,8 @@ final class LongRoundsTest {
     void runningStatisticsRuleOutAMovingAverage() {
         assertThat(chosen(PYTHON, 50_000).value(Keys.QUORUM_AVERAGE)).isEqualTo(AverageName.RECENT);
         assertThat(load(PYTHON)
-                        .with(new LongRounds(50_000, true), OptionalDouble.empty())
+                        .stated()
+                        .forNetwork(new LongRounds(50_000, true), OptionalDouble.empty())
                         .value(Keys.QUORUM_AVERAGE))
                 .isEqualTo(AverageName.NONE);
     }
@@ -154,16 +157,18 @@ final class LongRoundsTest {
 
     @Test
     void aResumedRunKeepsItsPeriodWithMoreEpochs() {
-        Configuration resumed = load(RESNET + "epochs = 80").resuming(chosen(RESNET, 50_000), false);
+        Configuration resumed = load(RESNET + "epochs = 80").stated().resuming(chosen(RESNET, 50_000), false);
 
-        assertThat(resumed.with(new LongRounds(50_000, true), OptionalDouble.empty())
+        assertThat(resumed.stated()
+                        .forNetwork(new LongRounds(50_000, true), OptionalDouble.empty())
                         .value(Keys.COUPLING_PERIOD))
                 .isEqualTo(100);
     }
 
     private static Configuration ofMany(String text, long examples) {
         return load(PYTHON + "agents = 32, " + text)
-                .with(new LongRounds(examples, false, true, true, true, true), OptionalDouble.of(0.01));
+                .stated()
+                .forNetwork(new LongRounds(examples, false, true, true, true, true), OptionalDouble.of(0.01));
     }
 
     @ParameterizedTest

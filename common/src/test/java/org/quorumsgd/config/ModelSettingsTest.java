@@ -17,7 +17,7 @@ final class ModelSettingsTest {
     }
 
     private static Configuration chosen(Configuration given, ModelSettings settings) {
-        return given.with(new LongRounds(6400, false), OptionalDouble.of(5e-5), settings);
+        return given.stated().forNetwork(new LongRounds(6400, false), OptionalDouble.of(5e-5), settings);
     }
 
     @Test
@@ -65,7 +65,8 @@ final class ModelSettingsTest {
     }
 
     private static Algorithm fineTuned(Configuration given, long parameters) {
-        return given.with(
+        return given.stated()
+                .forNetwork(
                         new LongRounds(6400, false, true, false, true, false),
                         OptionalDouble.of(5e-5),
                         new ModelSettings(Map.of(), Map.of(), parameters))
@@ -76,7 +77,7 @@ final class ModelSettingsTest {
     void aResumedRunKeepsWhatItBeganWith() {
         Configuration begun = chosen(given(), new ModelSettings(Map.of(), Map.of(), null));
 
-        assertThat(chosen(given().resuming(begun, false), TRAINER)).isEqualTo(begun);
+        assertThat(chosen(given().stated().resuming(begun, false), TRAINER)).isEqualTo(begun);
     }
 
     @Test

@@ -15,7 +15,7 @@ final class PythonSettingsTest {
     }
 
     private static Configuration withOwnOptimiser(String text) {
-        return load(text + "\nrounds = 9").with(new LongRounds(1000, false), OptionalDouble.of(0.03));
+        return load(text + "\nrounds = 9").stated().forNetwork(new LongRounds(1000, false), OptionalDouble.of(0.03));
     }
 
     @Test

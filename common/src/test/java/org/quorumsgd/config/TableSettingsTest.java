@@ -13,7 +13,7 @@ final class TableSettingsTest {
     }
 
     private static Configuration chosen(String text, long rows) {
-        return given(text).forTable(new TableSize(rows, rows / 4, 300));
+        return given(text).stated().forTable(new TableSize(rows, rows / 4, 300));
     }
 
     @ParameterizedTest
@@ -92,7 +92,7 @@ final class TableSettingsTest {
 
     @Test
     void withoutValidationRowsTheLastModelIsKept() {
-        assertThat(given("").forTable(new TableSize(100, 0, 5)).value(Keys.SELECTION_KEEP))
+        assertThat(given("").stated().forTable(new TableSize(100, 0, 5)).value(Keys.SELECTION_KEEP))
                 .isEqualTo(KeptModel.LAST);
         assertThat(chosen("", 100).value(Keys.SELECTION_KEEP)).isEqualTo(KeptModel.BEST);
     }
@@ -100,9 +100,9 @@ final class TableSettingsTest {
     @Test
     void aResumedRunKeepsTheChoicesThatItBeganWith() {
         Configuration begun = chosen("agents = 8", 700_000);
-        assertThat(given("agents = 8").resuming(begun, false).forTable(new TableSize(5, 5, 5)))
+        assertThat(given("agents = 8").stated().resuming(begun, false).stated().forTable(new TableSize(5, 5, 5)))
                 .isEqualTo(begun);
-        assertThat(given("agents = 8, seed = 2").resuming(begun, false).value(Keys.SEED))
+        assertThat(given("agents = 8, seed = 2").stated().resuming(begun, false).value(Keys.SEED))
                 .isEqualTo(2);
     }
 
@@ -128,11 +128,13 @@ final class TableSettingsTest {
     @Test
     void otherPresetsChooseNothing() {
         Configuration mlp = ConfigurationLoader.fromText("data { format = table, path = rows }", "test", List.of());
-        assertThat(mlp.forTable(new TableSize(5000, 100, 30))).isSameAs(mlp);
+        assertThat(mlp.stated().forTable(new TableSize(5000, 100, 30))).isEqualTo(mlp);
     }
 
     private static Configuration large(String text, double explained, Integer... earlierLayers) {
-        return given(text).forTable(new TableSize(250_000, 60_000, 300, false, 1, explained, List.of(earlierLayers)));
+        return given(text)
+                .stated()
+                .forTable(new TableSize(250_000, 60_000, 300, false, 1, explained, List.of(earlierLayers)));
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.ProblemsByRun;
@@ -147,7 +148,7 @@ public record BatchPlan(
         if (from.isEmpty()) {
             console.println(label + " starts cold, because no earlier night has finished it");
         }
-        return given.startingFrom(from);
+        return given.stated().with(Keys.START_FROM, from).beforeData();
     }
 
     /** Returns the result of an earlier attempt at the batch, or nothing if the run has to be trained. */

@@ -53,7 +53,9 @@ public record LastNight(
     /** Returns the newest earlier run with this label that has delivered its model. A run that has begun keeps its start. */
     public Optional<String> of(String label) throws IOException {
         if (hasBegun(label)) {
-            return RecordedRun.configuration(hadoop, directory(tonight), label).value(Keys.START_FROM);
+            return RecordedRun.of(RunDirectory.open(hadoop, directory(tonight), label))
+                    .configuration()
+                    .value(Keys.START_FROM);
         }
         return deliveredBefore(tonight, label).map(run -> run.files().path());
     }
@@ -71,7 +73,8 @@ public record LastNight(
 
     Optional<RunDirectory> delivered(LocalDate night, String label) throws IOException {
         return RunDirectory.exists(hadoop, directory(night), label)
-                        && RecordedRun.isComplete(hadoop, directory(night), label)
+                        && RecordedRun.of(RunDirectory.open(hadoop, directory(night), label))
+                                .isComplete()
                 ? Optional.of(RunDirectory.open(hadoop, directory(night), label))
                 : Optional.empty();
     }

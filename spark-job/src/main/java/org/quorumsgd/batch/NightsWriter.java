@@ -9,11 +9,11 @@ import java.util.NavigableMap;
 import org.apache.hadoop.conf.Configuration;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.files.HadoopDirectory;
-import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.nights.Nights;
 import org.quorumsgd.report.Directory;
 import org.quorumsgd.report.OwnFiles;
 import org.quorumsgd.run.RunIds;
+import org.quorumsgd.session.ReportWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

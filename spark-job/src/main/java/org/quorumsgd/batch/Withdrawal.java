@@ -15,7 +15,6 @@ import org.quorumsgd.files.BatchDirectory;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.LastGoodLink;
-import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.nights.Nights;
@@ -23,6 +22,7 @@ import org.quorumsgd.report.BatchRun;
 import org.quorumsgd.report.Directory;
 import org.quorumsgd.report.GateVerdict;
 import org.quorumsgd.run.RunIds;
+import org.quorumsgd.session.ReportWriter;
 
 /** Takes back the models that a night has delivered. Each step can be repeated, so a withdrawal that was killed is finished by the next one. */
 public final class Withdrawal {

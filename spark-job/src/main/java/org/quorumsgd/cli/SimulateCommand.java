@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
+import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.driver.ExitCode;
@@ -37,10 +38,17 @@ final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Configuration given = configurationOptions.file().load();
-        if (!given.simulates() && given.states(Keys.PROBLEM) && !given.statesMostKeys()) {
+        if (!given.simulates() && given.states(Keys.PROBLEM) && !given.stated().hasMostKeys()) {
             System.out.println(Notice.warning("problem = " + given.text(Keys.PROBLEM) + " has no effect in simulate"));
         }
-        return run(given.asSimulation(), runOptions).code;
+        return run(
+                        given.simulates()
+                                ? given
+                                : given.stated()
+                                        .with(Keys.PROBLEM, ProblemName.SIMULATION)
+                                        .beforeData(),
+                        runOptions)
+                .code;
     }
 
     static ExitCode run(Configuration configuration, RunOptions options) throws IOException {

@@ -169,7 +169,8 @@ final class TrainCommand implements Callable<Integer> {
         }
         problems.throwIfAny();
         if (runOptions.resume() && RunDirectory.exists(planner.hadoop(), output, id)) {
-            List<Setting> recorded = Setting.allOf(RecordedRun.configuration(planner.hadoop(), output, id));
+            List<Setting> recorded = Setting.allOf(RecordedRun.of(RunDirectory.open(planner.hadoop(), output, id))
+                    .configuration());
             return new Draft(
                     Stream.concat(recorded.stream(), data.settings().stream()).toList(), List.of(), stated());
         }

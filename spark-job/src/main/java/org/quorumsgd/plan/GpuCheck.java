@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.PerCommand;
-import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.preflight.GpuRequest;
 import org.quorumsgd.resources.Processor;
 import org.quorumsgd.workload.CpuFallback;
@@ -55,7 +55,9 @@ public final class GpuCheck {
         if (!request.expectsGpus()) {
             return given;
         }
-        Configuration preferred = given.leavesBackendOpen() ? given.withBackend(Backend.TORCH) : given;
+        Configuration preferred = given.stated().leavesBackendOpen()
+                ? given.stated().with(Keys.MODEL_BACKEND, Backend.TORCH).beforeData()
+                : given;
         Optional<CpuFallback> fallback = fallback(preferred);
         if (fallback.isEmpty()) {
             return preferred;
@@ -66,17 +68,12 @@ public final class GpuCheck {
         return given;
     }
 
-    /** Checks a run that may have begun, and returns its configuration. One that has begun keeps its backend. */
-    Configuration forResumedRun(Configuration given, String output, String id) throws IOException {
-        if (!request.expectsGpus() || !RunDirectory.exists(hadoop, output, id)) {
-            return forNewRun(given);
-        }
-        if (!RecordedRun.isComplete(hadoop, output, id)) {
-            Configuration begun =
-                    RecordedRun.asBegun(RunDirectory.open(hadoop, output, id).manifest(), given);
+    /** Checks a run that has begun, and so keeps its backend. */
+    void checkResumed(Configuration given, RecordedRun run) throws IOException {
+        if (request.expectsGpus() && !run.isComplete()) {
+            Configuration begun = RecordedRun.asBegun(run.manifest(), given);
             fallback(begun).ifPresent(fallback -> report(begun, fallback));
         }
-        return given;
     }
 
     private Optional<CpuFallback> fallback(Configuration configuration) {

@@ -123,7 +123,7 @@ public record PlannedRun(
 
     /** Returns whether nothing is left to do, not even a final training on all rows. */
     public boolean isComplete() throws IOException {
-        return resumed() && RecordedRun.isComplete(hadoop, output, id);
+        return resumed() && RecordedRun.of(existingDirectory()).isComplete();
     }
 
     /** Whether its directory is there, as the driver sees it. */

@@ -37,8 +37,6 @@ import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.resources.Processor;
 import org.quorumsgd.resources.SparkSettings;
-import org.quorumsgd.run.Manifest;
-import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.workload.Workload;
 
 /**
@@ -93,10 +91,16 @@ public final class Planner {
 
     /** Checks the GPUs of a run, and returns its configuration with the backend that can use them. */
     public Configuration onDevice(Request request) throws IOException {
+        return onDevice(request, RecordedRun.resumedBy(request, hadoop));
+    }
+
+    private Configuration onDevice(Request request, Optional<RecordedRun> begun) throws IOException {
         Configuration given = request.configuration().withRuleLoaded();
-        return request.resumes()
-                ? gpus.forResumedRun(given, request.output(), request.id())
-                : request.replay().isEmpty() ? gpus.forNewRun(given) : given;
+        if (begun.isPresent()) {
+            gpus.checkResumed(given, begun.get());
+            return given;
+        }
+        return request.resumes() || request.replay().isEmpty() ? gpus.forNewRun(given) : given;
     }
 
     /** Looks at the data for {@code init}, which cannot know the device and assumes that images get the GPUs that Spark is asked for. */
@@ -189,13 +193,12 @@ public final class Planner {
         ChosenAgents agents = PythonAgents.choose(
                 count -> planned(
                         request,
-                        Experiment.prepare(given.withAgents(count), hadoop),
-                        PlannedRun.Start.NEW,
-                        Optional.empty()),
+                        Experiment.prepare(
+                                given.stated().with(Keys.AGENTS, count).beforeData(), hadoop)),
                 cluster.planned(),
                 GrantedCompute.of(context.getConf()).gpus());
         notes.accept(agents.text());
-        Configuration chosen = given.withAgents(agents.count());
+        Configuration chosen = given.stated().with(Keys.AGENTS, agents.count()).beforeData();
         return new Request(
                 chosen,
                 List.of(agents.setting().chosenIn(chosen)),
@@ -214,7 +217,7 @@ public final class Planner {
         experiment.workload().doubts().forEach(problems::add);
         problems.throwIfAny();
         experiment.workload().verify();
-        return planned(request, experiment, PlannedRun.Start.NEW, Optional.empty());
+        return planned(request, experiment);
     }
 
     public PlannedRun plan(Request request) throws IOException {
@@ -228,24 +231,27 @@ public final class Planner {
      * @throws InvalidInputException with all of them
      */
     public PlannedRun plan(Request request, Problems problems) throws IOException {
-        Configuration given = onDevice(request);
+        Optional<RecordedRun> begun = RecordedRun.resumedBy(request, hadoop);
+        Configuration given = onDevice(request, begun);
         Optional<Replay> replay = request.replay().isEmpty()
                 ? Optional.empty()
                 : Replay.read(hadoop, request.replay().get(), given, problems);
-        Optional<Manifest> before = checkDirectory(request, given, problems);
-        Optional<Manifest> recorded =
-                before.or(() -> replay.filter(any -> problems.isEmpty()).map(Replay::manifest));
-        Configuration effective = recorded.isPresent() ? RecordedRun.asBegun(recorded.get(), given) : given;
-        PlannedRun.Start start = before.isPresent()
-                ? PlannedRun.Start.RESUMED
-                : request.resumes() ? PlannedRun.Start.AGAIN : PlannedRun.Start.NEW;
-        Optional<RecordedTable> table = before.isPresent() && problems.isEmpty()
-                ? Optional.of(RecordedRun.files(RunDirectory.open(hadoop, request.output(), request.id())))
+        if (begun.isPresent()) {
+            RecordedRun.check(begun.get().manifest(), given, RecordedRun.SAME, problems);
+        } else if (!(request.resumes() && UnbegunRun.exists(hadoop, request.output(), request.id()))) {
+            RunDirectory.check(hadoop, request.output(), request.id(), problems);
+        }
+        Configuration effective = begun.map(RecordedRun::manifest)
+                .or(() -> replay.filter(any -> problems.isEmpty()).map(Replay::manifest))
+                .map(recorded -> RecordedRun.asBegun(recorded, given))
+                .orElse(given);
+        Optional<RecordedTable> table = begun.isPresent() && problems.isEmpty()
+                ? Optional.of(begun.get().files())
                 : Optional.empty();
         Experiment prepared = problems.attempt(() -> Experiment.prepare(effective, hadoop, table));
         if (prepared != null) {
-            planned(request, prepared, start, replay).checkGranted(problems);
-            if (before.isEmpty()) {
+            planned(request, prepared, begun, replay).checkGranted(problems);
+            if (begun.isEmpty()) {
                 prepared.workload().doubts().forEach(problems::add);
             }
         }
@@ -256,20 +262,11 @@ public final class Planner {
             replay.get().checkLength(Math.min(experiment.plannedRounds(), stop), problems);
             experiment.workload().checkVersions(replay.get().manifest());
         }
-        if (before.isPresent()) {
-            RecordedRun.checkReplay(before.get().replays(), replay, problems);
-            RecordedRun.checkLength(before.get(), experiment, problems);
-            experiment.workload().checkVersions(before.get());
-            RecordedData data = new RecordedData(before.get(), RecordedRun.SAME);
-            if (problems.isEmpty()
-                    && before.get().status() != RunStatus.DONE
-                    && data.needsNoLoading(experiment.workload())) {
-                data.require(experiment.workload().tableSha256());
-            }
-            experiment.workload().checkFunctions(RunDirectory.open(hadoop, request.output(), request.id()));
+        if (begun.isPresent()) {
+            begun.get().checkContinuation(experiment, replay, problems);
         }
         problems.throwIfAny();
-        return planned(request, experiment, start, replay);
+        return planned(request, experiment, begun, replay);
     }
 
     /** Places a run as one of a batch. */
@@ -281,32 +278,25 @@ public final class Planner {
         return run.placed(ChosenPlacement.ofBatch(run.experiment(), SparkSettings.current(), isShared));
     }
 
-    /** Returns the manifest of the run to resume, if there is one. */
-    private Optional<Manifest> checkDirectory(Request request, Configuration given, Problems problems)
-            throws IOException {
-        if (request.resumes() && RunDirectory.exists(hadoop, request.output(), request.id())) {
-            Manifest manifest =
-                    RunDirectory.open(hadoop, request.output(), request.id()).manifest();
-            RecordedRun.check(manifest, given, RecordedRun.SAME, problems);
-            return Optional.of(manifest);
-        }
-        if (!(request.resumes() && UnbegunRun.exists(hadoop, request.output(), request.id()))) {
-            RunDirectory.check(hadoop, request.output(), request.id(), problems);
-        }
-        return Optional.empty();
+    private PlannedRun planned(Request request, Experiment experiment) {
+        return planned(request, experiment, Optional.empty(), Optional.empty());
     }
 
-    private PlannedRun planned(Request request, Experiment experiment, PlannedRun.Start start, Optional<Replay> replay)
-            throws IOException {
+    private PlannedRun planned(
+            Request request, Experiment experiment, Optional<RecordedRun> begun, Optional<Replay> replay) {
+        PlannedRun.Start start = begun.isPresent()
+                ? PlannedRun.Start.RESUMED
+                : request.resumes() ? PlannedRun.Start.AGAIN : PlannedRun.Start.NEW;
         Configuration configuration = experiment.configuration();
         List<ChosenSetting> choices = new ArrayList<>(request.choices());
-        if (configuration.states(Keys.MODEL_BACKEND) && request.configuration().leavesBackendOpen()) {
+        if (configuration.states(Keys.MODEL_BACKEND)
+                && request.configuration().stated().leavesBackendOpen()) {
             choices.add(ChosenSetting.of(
                     Keys.MODEL_BACKEND, configuration.text(Keys.MODEL_BACKEND), "This backend can use the GPUs."));
         }
         choices.addAll(configuration.choices());
-        if (start == PlannedRun.Start.RESUMED) {
-            choices = RunDirectory.open(hadoop, request.output(), request.id()).manifest().choices().stream()
+        if (begun.isPresent()) {
+            choices = begun.get().manifest().choices().stream()
                     .filter(choice -> !choice.key().equals(Keys.PLACEMENT.name()))
                     .toList();
         }

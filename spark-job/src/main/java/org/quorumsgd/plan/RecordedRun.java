@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Key;
@@ -28,29 +28,34 @@ import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
 
 /** What an existing run has recorded, and what a run that resumes or replays it must therefore keep. */
-public final class RecordedRun {
+public record RecordedRun(RunDirectory directory, Manifest manifest) {
     public static final String SAME = "as in the run to resume";
 
-    private RecordedRun() {}
-
-    /** Returns the configuration of a run that has begun. */
-    public static Configuration configuration(org.apache.hadoop.conf.Configuration hadoop, String output, String id)
+    /** Reads the run that a request resumes, if that has begun. */
+    static Optional<RecordedRun> resumedBy(Request request, org.apache.hadoop.conf.Configuration hadoop)
             throws IOException {
-        return configuration(RunDirectory.open(hadoop, output, id).manifest());
+        return request.resumes() && RunDirectory.exists(hadoop, request.output(), request.id())
+                ? Optional.of(of(RunDirectory.open(hadoop, request.output(), request.id())))
+                : Optional.empty();
+    }
+
+    public static RecordedRun of(RunDirectory directory) throws IOException {
+        return new RecordedRun(directory, directory.manifest());
+    }
+
+    public Configuration configuration() {
+        return configuration(manifest);
     }
 
     /** Returns whether nothing is left to do, not even a final training on all rows. */
-    public static boolean isComplete(org.apache.hadoop.conf.Configuration hadoop, String output, String id)
-            throws IOException {
-        RunDirectory run = RunDirectory.open(hadoop, output, id);
-        return run.manifest().status() == RunStatus.DONE && !lacksFinalTraining(run) && !new HeldRun(run).isHeld();
+    public boolean isComplete() throws IOException {
+        return manifest.status() == RunStatus.DONE && !lacksFinalTraining() && !new HeldRun(directory).isHeld();
     }
 
-    public static boolean lacksFinalTraining(RunDirectory done) throws IOException {
-        Manifest manifest = done.manifest();
-        return configuration(manifest).value(Keys.SELECTION_REFIT)
-                && !FinalModelFiles.areDelivered(done.files())
-                && !(manifest.quirks().contains(Quirk.FINAL_MODEL_APART) && isDone(done, DeliveredModel.FINAL));
+    public boolean lacksFinalTraining() throws IOException {
+        return configuration().value(Keys.SELECTION_REFIT)
+                && !FinalModelFiles.areDelivered(directory.files())
+                && !(manifest.quirks().contains(Quirk.FINAL_MODEL_APART) && isDone(directory, DeliveredModel.FINAL));
     }
 
     /** Returns whether a run inside another is done. */
@@ -71,16 +76,15 @@ public final class RecordedRun {
     }
 
     /** Returns what a run has decided about its table, if it has come so far. A final training has moved these files. */
-    public static Optional<RecordedTable> table(RunDirectory run) throws IOException {
-        return Optional.of(files(run)).filter(RecordedTable::exist);
+    public Optional<RecordedTable> table() throws IOException {
+        return Optional.of(files()).filter(RecordedTable::exist);
     }
 
     /** Returns where it has done so, or will. */
-    static RecordedTable files(RunDirectory run) throws IOException {
-        Manifest manifest = run.manifest();
-        HadoopDirectory first = run.files().subdirectory(DeliveredModel.FIRST);
+    RecordedTable files() throws IOException {
+        HadoopDirectory first = directory.files().subdirectory(DeliveredModel.FIRST);
         return new RecordedTable(
-                first.has(RunFiles.MANIFEST) ? first : run.files(), configuration(manifest), manifest.quirks());
+                first.has(RunFiles.MANIFEST) ? first : directory.files(), configuration(), manifest.quirks());
     }
 
     /** Adds a problem for each key whose value would give another result than the run had. */
@@ -115,9 +119,11 @@ public final class RecordedRun {
      * that it had, so it gets the defaults too, unless they may have changed since.
      */
     public static Configuration asBegun(Manifest manifest, Configuration given) {
-        return given.resuming(
-                configuration(manifest),
-                manifest.status() == RunStatus.DONE && otherRelease(manifest).isEmpty());
+        return given.stated()
+                .resuming(
+                        configuration(manifest),
+                        manifest.status() == RunStatus.DONE
+                                && otherRelease(manifest).isEmpty());
     }
 
     /** What the run of the manifest was begun with. */
@@ -125,9 +131,21 @@ public final class RecordedRun {
         return ConfigurationLoader.fromRecord(manifest.configuration(), "manifest.json", List.of());
     }
 
+    /** Adds a problem for whatever a prepared experiment would change in this run. */
+    void checkContinuation(Experiment experiment, Optional<Replay> replay, Problems problems) throws IOException {
+        checkReplay(replay, problems);
+        checkLength(experiment, problems);
+        experiment.workload().checkVersions(manifest);
+        RecordedData data = new RecordedData(manifest, SAME);
+        if (problems.isEmpty() && manifest.status() != RunStatus.DONE && data.needsNoLoading(experiment.workload())) {
+            data.require(experiment.workload().tableSha256());
+        }
+        experiment.workload().checkFunctions(directory);
+    }
+
     /** A run that has come to its end has dropped its checkpoints: nothing is left to go on from. */
-    static void checkLength(Manifest manifest, Experiment experiment, Problems problems) {
-        Configuration before = configuration(manifest);
+    private void checkLength(Experiment experiment, Problems problems) {
+        Configuration before = configuration();
         for (Key<? extends Optional<?>> limit : List.of(Keys.TIME_LIMIT_SECONDS, Keys.STOP_AFTER_ROUND)) {
             if (manifest.status() == RunStatus.DONE
                     && !before.text(limit).equals(experiment.configuration().text(limit))) {
@@ -155,9 +173,9 @@ public final class RecordedRun {
     }
 
     /** A run that was begun as a replay goes on as one, and of the same run. */
-    static void checkReplay(@Nullable String before, Optional<Replay> replay, Problems problems) {
+    private void checkReplay(Optional<Replay> replay, Problems problems) {
         String now = replay.map(Replay::run).orElse("none");
-        String expected = before == null ? "none" : before;
+        String expected = Objects.requireNonNullElse(manifest.replays(), "none");
         if (!now.equals(expected)) {
             problems.invalid(Replay.OPTION, now, expected + ", as in the run to resume");
         }

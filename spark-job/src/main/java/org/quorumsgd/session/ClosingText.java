@@ -8,7 +8,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
-import org.quorumsgd.files.NextSteps;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Faults;

@@ -37,7 +37,7 @@ record Continuation(Manifest before, Optional<String> begunWith, Set<Quirk> quir
         List<String> warnings = new ArrayList<>();
         boolean isSame = data.confirm(run.experiment().workload(), loaded);
         boolean isUnrecorded = before.quirks().contains(Quirk.HASHED_RECORDS)
-                && RecordedRun.table(directory).isEmpty();
+                && RecordedRun.of(directory).table().isEmpty();
         Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
         before.quirks().stream().filter(Quirk.RARE_IDS::equals).forEach(quirks::add);
         if (!isUnrecorded) {

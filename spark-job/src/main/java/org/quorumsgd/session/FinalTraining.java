@@ -21,7 +21,6 @@ import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.HeldRun;
-import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.plan.PlannedRun;
@@ -63,7 +62,7 @@ final class FinalTraining {
     /** Returns whether a run that is done still lacks its final training. */
     static boolean isDue(PlannedRun done) throws IOException {
         return done.experiment().configuration().value(Keys.SELECTION_REFIT)
-                && RecordedRun.lacksFinalTraining(done.existingDirectory());
+                && RecordedRun.of(done.existingDirectory()).lacksFinalTraining();
     }
 
     /** Returns whether the model in a directory is only a step on the way to the one that its run delivers, or still awaits the gate. */
@@ -71,7 +70,7 @@ final class FinalTraining {
         Manifest manifest = run.manifest();
         return isInner(run)
                 || (manifest.status() == RunStatus.DONE
-                        && (new HeldRun(run).isHeld() || RecordedRun.lacksFinalTraining(run)));
+                        && (new HeldRun(run).isHeld() || RecordedRun.of(run).lacksFinalTraining()));
     }
 
     /** Returns the id of a run among all of its application, several of which may have a final training. */

@@ -35,7 +35,6 @@ import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.HeldRun;
-import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.SupersededException;
 import org.quorumsgd.files.WriterLock;

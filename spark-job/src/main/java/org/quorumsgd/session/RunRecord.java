@@ -18,7 +18,6 @@ import org.quorumsgd.driver.Versions;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.experiment.Experiment;
-import org.quorumsgd.files.NextSteps;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.measure.ImplicitMomentum;
@@ -109,7 +108,7 @@ final class RunRecord {
 
     void begin() throws IOException {
         directory.write(manifest);
-        if (!loaded.decisions().isEmpty() && RecordedRun.table(directory).isEmpty()) {
+        if (!loaded.decisions().isEmpty() && RecordedRun.of(directory).table().isEmpty()) {
             for (Map.Entry<String, byte[]> file : loaded.decisions().entrySet()) {
                 directory.write(file.getKey(), out -> out.write(file.getValue()));
             }

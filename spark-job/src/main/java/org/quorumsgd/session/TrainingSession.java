@@ -25,7 +25,6 @@ import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.experiment.Forecasts;
 import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.Checkpoints;
-import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Replay;

@@ -53,7 +53,8 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
                 dataSet.train().size(),
                 configuration.value(Keys.DATA_TRAIN_LIMIT).orElse(Integer.MAX_VALUE));
         long training = Math.round(used * (1 - configuration.value(Keys.DATA_VALIDATION_FRACTION)));
-        Configuration coupled = configuration.with(new LongRounds(training, true), OptionalDouble.empty());
+        Configuration coupled =
+                configuration.stated().forNetwork(new LongRounds(training, true), OptionalDouble.empty());
         return of(coupled, AgentImages.of(dataSet, coupled), hadoop);
     }
 

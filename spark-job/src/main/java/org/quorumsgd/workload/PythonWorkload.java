@@ -104,19 +104,20 @@ record PythonWorkload(
                     List.of(look, Trial.keyOf(given)),
                     keys -> Trial.run(
                             context, given, interpreter, code, table, WorkerNeeds.admission(given, granted(given))));
-            Configuration configuration = given.with(
-                    new LongRounds(
-                            table.trainingRows(),
-                            trial.findings().layout().buffers().stream()
-                                    .anyMatch(buffer -> buffer.name().endsWith("running_var")),
-                            trial.findings().traits().adaptive(),
-                            suitsDelay(trial.findings()),
-                            trial.size().parameters() >= LongRounds.LARGE,
-                            trial.findings().traits().momentumGain() != null),
-                    trial.findings().optimiser() == null
-                            ? OptionalDouble.empty()
-                            : OptionalDouble.of(trial.findings().learningRate()),
-                    trial.settings());
+            Configuration configuration = given.stated()
+                    .forNetwork(
+                            new LongRounds(
+                                    table.trainingRows(),
+                                    trial.findings().layout().buffers().stream()
+                                            .anyMatch(buffer -> buffer.name().endsWith("running_var")),
+                                    trial.findings().traits().adaptive(),
+                                    suitsDelay(trial.findings()),
+                                    trial.size().parameters() >= LongRounds.LARGE,
+                                    trial.findings().traits().momentumGain() != null),
+                            trial.findings().optimiser() == null
+                                    ? OptionalDouble.empty()
+                                    : OptionalDouble.of(trial.findings().learningRate()),
+                            trial.settings());
             check(configuration, table, trial.findings());
             RunLength length = RunLength.of(configuration, table.trainingRows());
             long steps = length.plannedSteps(configuration);

@@ -156,10 +156,13 @@ record TableWorkload(
                 .filter(ChangedColumns::needFullTraining)
                 .isPresent();
         return from.isEmpty()
-                        || (from.get().hasModelOf(given.forTable(size)) && !hasNewColumns)
+                        || (from.get().hasModelOf(given.stated().forTable(size)) && !hasNewColumns)
                         || !given.chosenKeys().contains(Keys.EPOCHS)
-                ? given.forTable(size)
-                : given.withChoicesOf(given.startingFrom(Optional.empty()).forTable(size));
+                ? given.stated().forTable(size)
+                : given.stated()
+                        .withChoicesOf(given.stated()
+                                .with(Keys.START_FROM, Optional.empty())
+                                .forTable(size));
     }
 
     /** Plans a run that fits its own preprocessing. If it is a warm start, it copies whole arrays. */

@@ -43,6 +43,6 @@ final class GpuCheckTest {
         assertThat(chosen.value(Keys.MODEL_BACKEND)).isEqualTo(expected);
         assertThat(check.processor(given)).isEqualTo(processor);
         assertThat(shown).hasSize(blamed == null ? 0 : 1).allMatch(line -> line.endsWith("(" + blamed + ")"));
-        assertThat(given.resuming(chosen, false)).isEqualTo(chosen);
+        assertThat(given.stated().resuming(chosen, false)).isEqualTo(chosen);
     }
 }

@@ -1,7 +1,8 @@
-package org.quorumsgd.files;
+package org.quorumsgd.session;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.report.Report;
 import org.quorumsgd.report.ShellText;
 

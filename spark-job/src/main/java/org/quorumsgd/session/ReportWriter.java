@@ -1,9 +1,10 @@
-package org.quorumsgd.files;
+package org.quorumsgd.session;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.nights.Nights;
 import org.quorumsgd.report.Report;
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package org.quorumsgd.engine;
 
 import java.io.Serializable;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentState;
@@ -11,16 +11,17 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Problem;
 
 /**
- * The loaded objectives (data and model) of the agents that live in this JVM, so that an agent loads once and not in every
+ * The loaded objectives (data and model) of a run's agents that live in this JVM, so that an agent loads once and not in every
  * round. Except for a {@link HeldAgent}, they carry no state of a run but a gradient begun early, which is checked before it is used: a missing one is opened anew and gives the same bits. A task takes its objective
  * out while it works, so a second attempt of the same agent in the same JVM opens its own.
  */
-public final class ExecutorObjectives {
+public final class ExecutorObjectives implements RunState.Part {
     /** An agent that has not been at work here for so many rounds lives elsewhere now. */
     private static final long ROUNDS_TO_FORGET = 20;
 
-    private static final ConcurrentMap<Key, PrefetchingObjective> IDLE = new ConcurrentHashMap<>();
-    private static final ConcurrentMap<Key, Long> LAST_ROUND = new ConcurrentHashMap<>();
+    private final Map<Integer, PrefetchingObjective> idle = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> lastRounds = new ConcurrentHashMap<>();
+    private volatile boolean isClosed;
 
     /** How long an agent keeps a compute thread before another may have it. */
     public enum Turn {
@@ -33,6 +34,10 @@ public final class ExecutorObjectives {
 
     private ExecutorObjectives() {}
 
+    private static ExecutorObjectives of(String runId) {
+        return RunState.part(runId, ExecutorObjectives.class, ExecutorObjectives::new);
+    }
+
     /** Lets an agent's objective work. One that failed is not used again: nobody knows what it left half done. */
     static <R> R use(String runId, int agent, Problem problem, Function<PrefetchingObjective, R> work) {
         return new Supervisor(runId, agent).retrying(() -> useOnce(runId, agent, take(runId, agent, problem), work));
@@ -41,7 +46,8 @@ public final class ExecutorObjectives {
     /** Does the same if the objective is loaded here. A lost one is not replaced, since the work needs the state that it held. */
     static <R> Optional<R> useLoaded(String runId, int agent, Function<PrefetchingObjective, Optional<R>> work) {
         AssignedGpu.ofTask();
-        return Optional.ofNullable(IDLE.remove(new Key(runId, agent)))
+        return RunState.find(runId, ExecutorObjectives.class)
+                .map(here -> here.idle.remove(agent))
                 .flatMap(objective -> useOnce(runId, agent, objective, work));
     }
 
@@ -71,7 +77,7 @@ public final class ExecutorObjectives {
             return result;
         } finally {
             if (sound) {
-                giveBack(runId, agent, objective);
+                of(runId).giveBack(agent, objective);
             } else {
                 objective.close();
             }
@@ -85,46 +91,48 @@ public final class ExecutorObjectives {
 
     /** Does the same for agents that have missed so many rounds here. */
     public static void forgetTheMoved(String runId, int agent, long round, long missed) {
-        LAST_ROUND.put(new Key(runId, agent), round);
-        LAST_ROUND.forEach((key, last) -> {
-            if (key.runId.equals(runId) && last + missed < round && LAST_ROUND.remove(key, last)) {
-                PrefetchingObjective left = IDLE.remove(key);
-                if (left != null) {
-                    left.close();
-                }
+        ExecutorObjectives here = of(runId);
+        here.lastRounds.put(agent, round);
+        here.lastRounds.forEach((other, last) -> {
+            if (last + missed < round && here.lastRounds.remove(other, last)) {
+                here.free(other);
             }
         });
     }
 
     private static PrefetchingObjective take(String runId, int agent, Problem problem) {
         AssignedGpu.ofTask();
-        PrefetchingObjective idle = IDLE.remove(new Key(runId, agent));
+        PrefetchingObjective idle = of(runId).idle.remove(agent);
         return idle != null
                 ? idle
                 : new PrefetchingObjective(new Supervisor(runId, agent).open(problem), ComputeThreads.executor());
     }
 
-    private static void giveBack(String runId, int agent, PrefetchingObjective objective) {
-        if (IDLE.putIfAbsent(new Key(runId, agent), objective) != null) {
+    private void giveBack(int agent, PrefetchingObjective objective) {
+        if (idle.putIfAbsent(agent, objective) != null) {
             objective.close();
+        } else if (isClosed) {
+            free(agent);
         }
     }
 
-    /** Frees all objectives of a run that live in this JVM; tells how many. */
+    private void free(int agent) {
+        Optional.ofNullable(idle.remove(agent)).ifPresent(PrefetchingObjective::close);
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        idle.keySet().forEach(this::free);
+    }
+
+    /** Closes the {@link RunState} of a run in this JVM, and returns how many objectives that has freed. */
     public static int close(String runId) {
         SteadyHeap.release();
-        Supervisor.forget(runId);
-        int closed = 0;
-        LAST_ROUND.keySet().removeIf(key -> key.runId.equals(runId));
-        for (Key key : IDLE.keySet()) {
-            PrefetchingObjective objective = key.runId.equals(runId) ? IDLE.remove(key) : null;
-            if (objective != null) {
-                objective.close();
-                closed++;
-            }
-        }
-        return closed;
+        int loaded = RunState.find(runId, ExecutorObjectives.class)
+                .map(here -> here.idle.size())
+                .orElse(0);
+        RunState.close(runId);
+        return loaded;
     }
-
-    private record Key(String runId, int agent) {}
 }

@@ -97,7 +97,7 @@ final class PackedAgent {
     /** Frees data and model when the work in hand is done: at once if there is none. */
     void close() {
         closed = true;
-        Supervisor.forget(supervisor.runId());
+        RunState.close(supervisor.runId());
         PrefetchingObjective loaded = objective;
         if (loaded != null) {
             loaded.abort();

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
@@ -20,11 +21,15 @@ public record Supervisor(String runId, int agent) {
 
     private static final int MOST_DOUBLINGS = 2;
     private static final ThreadLocal<@Nullable Supervisor> OF_THREAD = new ThreadLocal<>();
-    private static final Map<String, Integer> DOUBLINGS = new ConcurrentHashMap<>();
-    private static final Map<Supervisor, LostObjectiveException> LOSSES = new ConcurrentHashMap<>();
 
     /** The last hang that has ended a task here. Spark's further attempts would each wait for it again. */
     private static volatile @Nullable GivenUp givenUp;
+
+    /** What has happened to the workers of a run in this JVM. */
+    private static final class History implements RunState.Part {
+        final AtomicInteger doublings = new AtomicInteger();
+        final Map<Integer, LostObjectiveException> losses = new ConcurrentHashMap<>();
+    }
 
     private record GivenUp(String stage, LostObjectiveException hang) {}
 
@@ -72,7 +77,7 @@ public record Supervisor(String runId, int agent) {
             }
         });
         for (LostObjectiveException loss : losses) {
-            LOSSES.put(this, loss);
+            history().losses.put(agent, loss);
             WorkerNotes.warn(runId, "A new worker has repeated the work of a lost one. " + loss.summary());
         }
         return result;
@@ -80,18 +85,20 @@ public record Supervisor(String runId, int agent) {
 
     /** Returns, once, why the last worker had to be replaced. */
     public Optional<LostObjectiveException> takeLoss() {
-        return Optional.ofNullable(LOSSES.remove(this));
+        return RunState.find(runId, History.class).map(history -> history.losses.remove(agent));
     }
 
     /** Returns how often the time after which a worker counts as hung has been doubled, since a step may be merely slow. */
     public int doublings() {
-        return DOUBLINGS.getOrDefault(runId, 0);
+        return RunState.find(runId, History.class)
+                .map(history -> history.doublings.get())
+                .orElse(0);
     }
 
     /** Doubles that time for the whole run, up to a limit, unless it has been doubled so often already. */
     public void doubleUpTo(int doublings) {
         if (doublings > 0) {
-            DOUBLINGS.merge(runId, Math.min(MOST_DOUBLINGS, doublings), Math::max);
+            history().doublings.accumulateAndGet(Math.min(MOST_DOUBLINGS, doublings), Math::max);
         }
     }
 
@@ -100,8 +107,7 @@ public record Supervisor(String runId, int agent) {
         WorkerNotes.stalled(runId, Math.max(0, agent), stall);
     }
 
-    public static void forget(String runId) {
-        DOUBLINGS.remove(runId);
-        LOSSES.keySet().removeIf(supervisor -> supervisor.runId.equals(runId));
+    private History history() {
+        return RunState.part(runId, History.class, History::new);
     }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.engine.RunState;
 import org.quorumsgd.engine.Supervisor;
 
 /** Runs work before or after training in Spark tasks. */
@@ -139,7 +140,7 @@ final class Tasks {
             }
             return new Answer<>(null, List.of(), e);
         } finally {
-            Supervisor.forget(supervisor.runId());
+            RunState.close(supervisor.runId());
         }
     }
 

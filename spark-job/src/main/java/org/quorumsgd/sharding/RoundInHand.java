@@ -2,17 +2,30 @@ package org.quorumsgd.sharding;
 
 import java.lang.ref.SoftReference;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.engine.RunState;
 import org.quorumsgd.vector.Vector;
 
 /** What this JVM keeps of the newest round of a sharded run: the quorum variable, whole, and its agents' answers. */
 final class RoundInHand {
-    private static final Map<String, RoundInHand> OF_RUN = new ConcurrentHashMap<>();
+    /** The newest round of a run, and the file that all its rounds share. */
+    private static final class OfRun implements RunState.Part {
+        @Nullable
+        RoundInHand newest;
 
-    private static final Map<String, QuorumFile> FILES = new ConcurrentHashMap<>();
+        final QuorumFile file = new QuorumFile();
+
+        static OfRun of(String runId) {
+            return RunState.part(runId, OfRun.class, OfRun::new);
+        }
+
+        @Override
+        public void close() {
+            file.close();
+        }
+    }
 
     private final int group;
     private final Map<Integer, ShardedAgents.Left> answers = new ConcurrentHashMap<>();
@@ -28,23 +41,27 @@ final class RoundInHand {
 
     /** @param group of the round's new positions; those of later rounds have greater numbers */
     static RoundInHand of(String runId, int group) {
-        RoundInHand newest = OF_RUN.merge(
-                runId, new RoundInHand(group), (known, asked) -> known.group < group ? asked.after(known) : known);
-        return newest.group == group ? newest : new RoundInHand(group);
-    }
-
-    private RoundInHand after(RoundInHand earlier) {
-        quorum = earlier.quorum;
-        return this;
+        OfRun run = OfRun.of(runId);
+        synchronized (run) {
+            RoundInHand known = run.newest;
+            if (known != null && known.group >= group) {
+                return known.group == group ? known : new RoundInHand(group);
+            }
+            RoundInHand next = new RoundInHand(group);
+            if (known != null) {
+                next.quorum = known.quorum;
+            }
+            run.newest = next;
+            return next;
+        }
     }
 
     static void forget(String runId) {
-        OF_RUN.remove(runId);
-        Optional.ofNullable(FILES.remove(runId)).ifPresent(QuorumFile::close);
+        RunState.close(runId, OfRun.class);
     }
 
     static QuorumFile quorumFile(String runId) {
-        return FILES.computeIfAbsent(runId, first -> new QuorumFile());
+        return OfRun.of(runId).file;
     }
 
     /** On the heap; not to be written to. The agents of one JVM fetch it once between them, as they would a broadcast. */

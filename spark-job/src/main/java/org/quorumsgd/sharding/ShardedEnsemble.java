@@ -312,7 +312,6 @@ public final class ShardedEnsemble implements Ensemble {
     public void close() {
         String runId = agents.runId();
         workers.close(store.groups(), agents.problem(), agent -> {
-            RoundInHand.forget(runId);
             SpareArrays.dropAll();
             return ExecutorObjectives.close(runId);
         });

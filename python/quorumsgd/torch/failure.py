@@ -24,9 +24,13 @@ _PATH = re.compile(
 )
 
 
+def current_rows() -> Rows | None:
+    return progress.rows if isinstance(progress.rows, Rows) else None
+
+
 def heading(error: BaseException) -> str:
     """Returns the lines that precede the traceback."""
-    rows = progress.rows
+    rows = current_rows()
     if rows is not None:
         when = f" at step {rows.step}" if rows.training else " in an evaluation"
     else:
@@ -41,7 +45,7 @@ def heading(error: BaseException) -> str:
 
 def without_values(message: str) -> str:
     """Hides the minibatch's texts in an exception's message, as in that of float("Ada"). Ids and paths stay."""
-    rows, texts = progress.rows, set[str]()
+    rows, texts = current_rows(), set[str]()
     with suppress(Exception):  # as in the heading
         assert rows is not None
         for column in rows.arrow.columns:

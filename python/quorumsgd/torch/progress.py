@@ -7,10 +7,6 @@ import threading
 import time
 from contextlib import suppress
 from types import FrameType
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from quorumsgd.torch.rows import Rows
 
 _LOOKS_TO_STALL = 3
 _MOST_FRAMES = 10
@@ -19,7 +15,8 @@ _PLUMBING = os.path.join("torch", "nn", "modules", "module.py")
 # Only the main thread writes these.
 _count = 0
 _is_idle = False
-rows: "Rows | None" = None
+# The Rows that are being worked on, if any.
+rows: object = None
 # The last step that has begun.
 step: int | None = None
 # The words that name the agent and its executor, once this is an agent's worker.
@@ -31,7 +28,7 @@ _signs = -1
 _timer = threading.Lock()
 
 
-def advance(current: "Rows | None" = None) -> None:
+def advance(current: object = None) -> None:
     """Notes the beginning of a call, or of the work on some rows."""
     global _count, _is_idle, rows
     _count, _is_idle, rows = _count + 1, False, current

@@ -74,9 +74,10 @@ def invalid(what: str, column: str, value: Any, expected: str) -> RejectedError:
     is_content = what in _CONTENT and isinstance(value, str | bytes | list | dict)
     if value and (is_content or is_prose) and not (isinstance(value, str) and failure.is_path(value)):
         place = ""
-        if progress.rows is not None and progress.whose is not None:  # Only training may leave a file of rows.
+        # Only training may leave a file of rows.
+        if (rows := failure.current_rows()) is not None and progress.whose is not None:
             with suppress(OSError):
-                place = f" among {failure.named(progress.rows)}"
+                place = f" among {failure.named(rows)}"
         return RejectedError(f"{what} in column {column}", f"a {type(value).__name__}{place}", expected)
     shown = "null" if value is None else f"{value:g}" if isinstance(value, float) else reprlib.repr(value)
     return RejectedError(f"{what} in column {column}", shown, expected)

@@ -11,7 +11,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.reading.FeaturePatterns;
 
 /** Chooses the columns of a table that reach a Python worker. */
 public final class ArrowColumns {
@@ -34,8 +34,8 @@ public final class ArrowColumns {
             boolean without = pattern.startsWith("!");
             String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
             List<String> matched = names.stream()
-                    .filter(name -> TableOpener.matchesColumn(pattern, schema, name))
-                    .filter(name -> !notFeatures.contains(name) || TableOpener.names(pattern, name))
+                    .filter(name -> FeaturePatterns.matchesColumn(pattern, schema, name))
+                    .filter(name -> !notFeatures.contains(name) || FeaturePatterns.names(pattern, name))
                     .toList();
             if (matched.isEmpty()) {
                 problems.invalid(Keys.DATA_FEATURES.name(), glob, known);

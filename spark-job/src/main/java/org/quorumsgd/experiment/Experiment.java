@@ -77,7 +77,8 @@ public record Experiment(
     public AgentRules agentRules() {
         AgentRules rules = Rules.agentRules(configuration, length());
         Schedule rate = rules.learningRate();
-        return workload.learningRateFactor()
+        return workload.optimiser()
+                .rateFactor()
                 .map(factor -> new AgentRules(
                         rules.optimiser(),
                         step -> rate.at(step) * factor.at(step),
@@ -96,7 +97,10 @@ public record Experiment(
                         configuration,
                         length(),
                         agentRules().learningRate(),
-                        workload.plateauScheduler().map(PlateauScheduler::rule).orElse(null))
+                        workload.optimiser()
+                                .onPlateau()
+                                .map(PlateauScheduler::rule)
+                                .orElse(null))
                 .delayedBy(new Delay(configuration.value(Keys.EXCHANGE_DELAY), length().plannedSteps(configuration)))
                 .piecewise(configuration.rule().readsAgents()
                         || (configuration.value(Keys.GROUPS) == 1
@@ -116,10 +120,10 @@ public record Experiment(
                 .max()
                 .orElseThrow();
         return new Stepping(
-                workload.hasAdaptiveRate()
+                workload.optimiser().hasAdaptiveRate()
                         || configuration.value(Keys.OPTIMISER_NAME).isAdam(),
-                workload.findsOwnRate(),
-                workload.momentumGain(),
+                workload.optimiser().findsOwnRate(),
+                workload.optimiser().momentumGain(),
                 peak);
     }
 
@@ -250,6 +254,8 @@ public record Experiment(
                 + (configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON ? 0 : 1)
                 + (keepsSquares() ? 1 : 0)
                 + (compresses() || delays() ? 1 : 0);
-        return Float.BYTES * ((double) vectors * workload.parameters() + workload.optimiserFloats());
+        return Float.BYTES
+                * ((double) vectors * workload.parameters()
+                        + workload.optimiser().stateFloats());
     }
 }

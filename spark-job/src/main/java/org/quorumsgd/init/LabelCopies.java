@@ -9,7 +9,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.SplitBy;
-import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.reading.FeaturePatterns;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.table.column.Feature;
 import org.quorumsgd.table.column.NumberKind;
@@ -71,7 +71,8 @@ public final class LabelCopies {
     private static boolean isSearched(Feature feature, TableSource source) {
         return (feature.kind() instanceof NumberKind || feature.kind() instanceof TextKind || feature.isDate())
                 && !feature.name().equals(source.columns().roles().offset())
-                && source.plan().features().stream().noneMatch(pattern -> TableOpener.names(pattern, feature.name()));
+                && source.plan().features().stream()
+                        .noneMatch(pattern -> FeaturePatterns.names(pattern, feature.name()));
     }
 
     private static SampledColumn column(String name, boolean isNumber, long copies, DoubleStream values) {

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.TableSize;
-import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.preflight.MemoryNeeds;
 import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.resources.Processor;
 import org.quorumsgd.workload.MemoryEstimate;
@@ -66,7 +66,7 @@ public record ChosenAgents(int count, String reason) {
     /** Chooses for an ensemble whose size follows from the rows. It is a power of two, which usual numbers of slots share evenly. */
     public static ChosenAgents of(ClusterSize cluster, long trainingRows, long parameters) {
         // A single group is sharded if the driver is too small.
-        int vectors = MemoryPreflight.VECTORS_OF_A_GROUP + (int) MemoryPreflight.VECTORS_OF_A_REPORT;
+        int vectors = MemoryNeeds.VECTORS_OF_A_GROUP + (int) MemoryNeeds.VECTORS_OF_A_REPORT;
         double inDriver = cluster.driverHeapBytes() / (HEADROOM * vectors * Float.BYTES * parameters);
         int fitting = (int) Math.max(1, Math.min(inDriver, fitting(cluster, parameters)));
         int groups = Integer.highestOneBit(Math.min(fitting, TableSize.mostGroups(trainingRows)));

@@ -157,11 +157,11 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         }
         // The agents of the table preset may have been chosen to fill the cluster, whatever the size of the driver.
         double margin = configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE ? 2 : 1;
-        if (margin * MemoryPreflight.wholeVectorBytes(experiment)
+        if (margin * MemoryNeeds.wholeVectorBytes(experiment)
                 > Runtime.getRuntime().maxMemory()) {
             return new ChosenPlacement(Place.SHARDS, "the driver has too little memory for them", true);
         }
-        if (!MemoryPreflight.cachesAgents(experiment, conf)) {
+        if (!MemoryNeeds.cachesAgents(experiment, conf)) {
             return new ChosenPlacement(Place.SHARDS, "Spark has too little memory to cache them", true);
         }
         long bytes = (long) Float.BYTES * experiment.workload().parameters() * experiment.agents();
@@ -216,7 +216,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
                         && (shared || master.startsWith("local"))
                         && obstacleToOneTask(experiment.configuration(), conf).isEmpty()
                         && experiment.multiplyAddsOfRound() <= SMALL_ROUND
-                        && MemoryPreflight.fitsEveryCore(experiment, conf)
+                        && MemoryNeeds.fitsEveryCore(experiment, conf)
                 ? new ChosenPlacement(Place.ONE_TASK, "a round is shorter than the job that it would need", true)
                 : of(experiment, conf);
     }

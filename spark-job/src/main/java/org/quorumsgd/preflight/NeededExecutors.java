@@ -28,7 +28,7 @@ public record NeededExecutors(int fewest, int wanted) {
                 experiment.agents(),
                 agentsEach,
                 DynamicAllocation.maximum(conf),
-                executors -> MemoryPreflight.of(
+                executors -> MemoryNeeds.of(
                                 experiment,
                                 placement,
                                 conf.clone().set(DynamicAllocation.MAXIMUM, Integer.toString(executors)),

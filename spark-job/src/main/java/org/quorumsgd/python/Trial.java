@@ -3,35 +3,23 @@ package org.quorumsgd.python;
 import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
-import org.quorumsgd.arrow.ArrowInput;
-import org.quorumsgd.arrow.ArrowOutput;
 import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelSettings;
-import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.model.SavedRun;
-import org.quorumsgd.random.Purpose;
-import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.resources.Machine;
-import org.quorumsgd.run.Safetensors;
 import org.quorumsgd.sharding.DriverVector;
 import org.quorumsgd.sharding.ShardsLostException;
 import org.quorumsgd.sharding.SliceId;
-import org.quorumsgd.vector.Vector;
 
 /**
  * What an executor finds when it builds the user's model and tries it on a few rows, before any training.
@@ -138,23 +126,9 @@ public record Trial(
                                 Keys.BATCH_SIZES)
                         .map(configuration::value)
                         .toList(),
-                starts(configuration),
+                TrialTask.starts(configuration),
                 configuration.states(Keys.PYTHON_REPRODUCIBLE),
-                Open.of(configuration));
-    }
-
-    /** Which of the trial's own settings the model may choose. A configuration forgets that on its way to an executor. */
-    private record Open(boolean seed, boolean batchSize, boolean optimiser) implements Serializable {
-        static Open of(Configuration configuration) {
-            return new Open(
-                    !configuration.states(Keys.SEED),
-                    !configuration.states(Keys.BATCH_SIZE),
-                    configuration.allowsDefaultOptimiser());
-        }
-    }
-
-    private static int starts(Configuration configuration) {
-        return configuration.value(Keys.START) == StartPoint.COMMON ? 1 : configuration.value(Keys.AGENTS);
+                TrialTask.Open.of(configuration));
     }
 
     /**
@@ -169,15 +143,7 @@ public record Trial(
             PythonCode code,
             ArrowTable table,
             ModelSize.Admission admission) {
-        byte[] sample = table.sample();
-        byte[] largest = table.largest();
-        StructType schema = table.schema();
-        PythonCode.Run run = PythonCode.Run.of(table.shapes());
-        Open open = Open.of(configuration);
-        UUID id = UUID.randomUUID();
-        List<Integer> groups = Stream.generate(context.sc()::newRddId)
-                .limit(2L * starts(configuration))
-                .toList();
+        TrialTask trial = TrialTask.of(context, configuration, code, table, admission);
         try {
             for (int attempt = 1; ; attempt++) {
                 try {
@@ -185,21 +151,10 @@ public record Trial(
                                     context,
                                     interpreter,
                                     configuration,
-                                    id,
-                                    (worker, task) -> here(
-                                            worker,
-                                            configuration,
-                                            open,
-                                            code,
-                                            sample,
-                                            largest,
-                                            schema,
-                                            run,
-                                            groups,
-                                            admission,
-                                            id),
+                                    trial.id(),
+                                    (worker, task) -> trial.run(worker),
                                     workers(context, configuration) - 1,
-                                    (worker, task) -> begin(worker, configuration, open, code, run))
+                                    (worker, task) -> trial.begin(worker))
                             .fetched();
                 } catch (ShardsLostException e) { // The executor has gone with the initial values, or is out of reach.
                     if (attempt == ATTEMPTS) {
@@ -209,7 +164,8 @@ public record Trial(
                 }
             }
         } finally {
-            groups.forEach(group -> SliceId.free(context.env().blockManager().master(), group, false));
+            trial.groups()
+                    .forEach(group -> SliceId.free(context.env().blockManager().master(), group, false));
         }
     }
 
@@ -222,102 +178,12 @@ public record Trial(
         return Math.min(configuration.value(Keys.AGENTS), context.defaultParallelism());
     }
 
-    /** Names the model with the first agent's initial values, and returns the seed of the run, which the model may have chosen. */
-    private static long begin(
-            Worker worker, Configuration configuration, Open open, PythonCode code, PythonCode.Run run) {
-        long seed = configuration.value(Keys.SEED);
-        build(worker, seed, code, run, 0);
-        if (open.seed) {
-            seed = worker.ask(ModelSettings.class, "settings").value(Keys.SEED, seed);
-            build(worker, seed, code, run, 0);
-        }
-        return seed;
-    }
-
-    private static void build(Worker worker, long seed, PythonCode code, PythonCode.Run run, int agent) {
-        code.sendTo(worker, new RandomStreams(seed).key(Purpose.START, agent, 0), run);
-    }
-
     /** Returns this trial with its initial values on the driver. */
     private Trial fetched() {
         List<Model> here = starts.stream()
                 .map(start -> new Model(DriverVector.of(start.parameters()), DriverVector.of(start.statistics())))
                 .toList();
         return new Trial(model, findings, settings, here, sample, size, machine, id);
-    }
-
-    private static Vector initial(Worker worker, List<Safetensors.Tensor> tensors, int length, int group) {
-        try (FileVector values = worker.fill(length, "write_initial", tensors)) {
-            return DriverVector.offer(group, values);
-        }
-    }
-
-    private static Trial here(
-            Worker worker,
-            Configuration configuration,
-            Open open,
-            PythonCode code,
-            byte[] sample,
-            byte[] largest,
-            StructType schema,
-            PythonCode.Run run,
-            List<Integer> groups,
-            ModelSize.Admission admission,
-            UUID id) {
-        long seed = begin(worker, configuration, open, code, run);
-        ModelSettings settings = worker.ask(ModelSettings.class, "settings");
-        int stated = configuration.value(Keys.BATCH_SIZE);
-        int batchSize = configuration.value(Keys.BATCH_SIZES).stream()
-                .max(Integer::compare)
-                .orElse(open.batchSize ? settings.value(Keys.BATCH_SIZE, stated) : stated);
-        if (open.optimiser) {
-            worker.send("try_default_optimizer");
-        }
-        ModelSize size = worker.ask(ModelSize.class, "size");
-        Machine machine = Machine.here();
-        admission.check(size, machine);
-        Findings findings = worker.ask(
-                Findings.class,
-                "trial",
-                sample,
-                batchSize,
-                configuration.value(Keys.DATA_LABEL_COLUMN),
-                run.shapes(),
-                largest);
-        StructType predictions = findings.predicts
-                ? ArrowInput.schema(worker.ask(byte[].class, "predict", sample, batchSize, null))
-                : new StructType();
-        List<Model> starts = new ArrayList<>();
-        for (int agent = 0; agent < starts(configuration); agent++) {
-            if (agent > 0) {
-                build(worker, seed, code, run, agent);
-            }
-            Layout layout = findings.layout;
-            starts.add(new Model(
-                    initial(worker, layout.parameters(), layout.dimension(), groups.get(2 * agent)),
-                    initial(worker, layout.buffers(), layout.statisticsLength(), groups.get(2 * agent + 1))));
-        }
-        List<String> localTimes = Stream.of(schema.fields())
-                .filter(field -> field.dataType().equals(DataTypes.TimestampNTZType))
-                .map(StructField::name)
-                .toList();
-        PythonModel model = new PythonModel(
-                code,
-                findings.layout,
-                List.of(schema.fieldNames()),
-                predictions,
-                findings.versions,
-                localTimes,
-                ArrowOutput.bytes(schema, List.of()));
-        return new Trial(
-                model,
-                findings,
-                settings,
-                starts,
-                findings.layout.hasDirections() ? sample : new byte[0],
-                size.measuredBy(findings),
-                machine,
-                id);
     }
 
     /** Returns this trial with the trained values of an earlier run as the start of all agents. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorumsgd.config.InvalidInputException;
@@ -129,5 +130,29 @@ public final class TableFormats {
 
     private static String fileName(String file) {
         return file.substring(file.lastIndexOf('/') + 1);
+    }
+
+    /** Opens files of a format, or without one a table or a query of Spark's catalog, and surveys the wanted columns and fields. */
+    static SurveyedTable survey(
+            String key,
+            ReadRequest request,
+            Optional<String> format,
+            Predicate<String> wanted,
+            Predicate<String> fields) {
+        String place = request.path();
+        boolean isQuery = place.strip().matches("(?s).*\\s.*");
+        try {
+            RawTable raw = format.isPresent()
+                    ? open(request, format.get())
+                    : RawTable.of(
+                            session -> isQuery ? session.sql(place) : session.table(place),
+                            RawTable.Typing.TYPED,
+                            List.of());
+            return new SurveyedTable(raw, request, wanted, fields);
+        } catch (Exception e) { // Spark throws checked exceptions that its methods do not declare
+            String expected = format.map(name -> "a table that Spark reads as " + name)
+                    .orElse(isQuery ? "a valid Spark SQL query" : "a table of Spark's catalog");
+            throw TaskErrors.unreadable(key, place, expected, e);
+        }
     }
 }

@@ -1,6 +1,5 @@
 package org.quorumsgd.reading;
 
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,8 +7,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
 import org.apache.spark.sql.Dataset;
@@ -24,9 +21,7 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.config.Quirk;
 import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.data.text.CsvDialect;
 import org.quorumsgd.data.text.ReaderOptions;
 import org.quorumsgd.values.ColumnReading;
 
@@ -76,7 +71,7 @@ public final class TableOpener {
                 .withNumberingsOf(stored);
         notes.addAll(opened.notes());
         String[] indices =
-                indices(session).stream().filter(name -> !isNamed(name)).toArray(String[]::new);
+                indices(session).stream().filter(name -> !use().isNamed(name)).toArray(String[]::new);
         for (String index : indices) {
             notes.add(
                     "Column " + index
@@ -108,7 +103,7 @@ public final class TableOpener {
             }
             OpenedTable opened = trained.isPresent()
                     ? test.like(session, trained.get()).withOmitted(features(trained.get()))
-                    : test.detected(session, label, this::isUsed);
+                    : test.detected(session, label, use()::isUsed);
             notes.addAll(opened.notes());
             return opened.typed();
         });
@@ -167,8 +162,8 @@ public final class TableOpener {
 
     private OpenedTable opened(SparkSession session) {
         SurveyedTable table = surveyed(session);
-        OpenedTable detected =
-                table.detected(session, label, name -> isUsed(name) && (!table.isIndex(name) || isNamed(name)));
+        OpenedTable detected = table.detected(
+                session, label, name -> use().isUsed(name) && (!table.isIndex(name) || use().isNamed(name)));
         if (precedent.isBinding() && earlier.isPresent()) {
             return new OpenedTable(detected.raw(), earlier.get(), detected.notes());
         }
@@ -205,7 +200,7 @@ public final class TableOpener {
                         precedent.quirks(),
                         followsTraining,
                         expandsStructs()),
-                () -> survey(
+                () -> TableFormats.survey(
                         key,
                         request,
                         isPath ? Optional.of(format) : Optional.empty(),
@@ -213,70 +208,10 @@ public final class TableOpener {
                         name -> expandsStructs()));
     }
 
-    private static SurveyedTable survey(
-            String key,
-            ReadRequest request,
-            Optional<String> format,
-            Predicate<String> wanted,
-            Predicate<String> fields) {
-        String place = request.path();
-        boolean isQuery = place.strip().matches("(?s).*\\s.*");
-        try {
-            RawTable raw = format.isPresent()
-                    ? TableFormats.open(request, format.get())
-                    : RawTable.of(
-                            session -> isQuery ? session.sql(place) : session.table(place),
-                            RawTable.Typing.TYPED,
-                            List.of());
-            return new SurveyedTable(raw, request, wanted, fields);
-        } catch (Exception e) { // Spark throws checked exceptions that its methods do not declare
-            String expected = format.map(name -> "a table that Spark reads as " + name)
-                    .orElse(isQuery ? "a valid Spark SQL query" : "a table of Spark's catalog");
-            throw TaskErrors.unreadable(key, place, expected, e);
-        }
-    }
-
-    /**
-     * Opens new data for a model.
-     *
-     * @param key the option or key that names the data, for error messages
-     * @param format the format of a path; none for a table of Spark's catalog
-     * @param trained how the model's training table was read; none for a run that did not record it, whose types are detected again
-     */
-    public static OpenedTable openNew(
-            SparkSession session,
-            String key,
-            String place,
-            Optional<String> format,
-            Map<String, String> options,
-            Optional<TableReading> trained,
-            Set<Quirk> quirks) {
-        Map<String, String> given = new HashMap<>(options);
-        if (trained.isEmpty()) {
-            given.putIfAbsent("escape", CsvDialect.BACKSLASH); // as the categories of such a run were read
-        }
-        ReadRequest request = new ReadRequest(
-                session,
-                place,
-                new ReaderOptions(given),
-                trained,
-                false,
-                quirks,
-                trained.isPresent(),
-                trained.isPresent());
-        SurveyedTable table = survey(
-                key,
-                request,
-                format,
-                name -> trained.isEmpty(),
-                name -> trained.flatMap(reading -> reading.of(name)).isPresent());
-        return trained.isPresent() ? table.like(session, trained.get()) : table.detectedBasically(session);
-    }
-
     private List<String> features(TableReading trained) {
         return trained.columns().stream()
                 .map(ColumnReading::name)
-                .filter(name -> !hasRole(name)
+                .filter(name -> !use().hasRole(name)
                         && Objects.requireNonNull(training).columns().contains(name))
                 .toList();
     }
@@ -291,76 +226,8 @@ public final class TableOpener {
         return configuration.value(Keys.DATA_DETECTION) == Detection.BASIC;
     }
 
-    /** Whether the column has a role or is a feature. */
-    private boolean isUsed(String name) {
-        boolean isFeature = false;
-        for (String pattern : configuration.value(Keys.DATA_FEATURES)) {
-            isFeature = matches(pattern, schema(), name) ? !pattern.startsWith("!") : isFeature;
-        }
-        return hasRole(name)
-                || isValueOf(Keys.DATA_TIME_COLUMN, name)
-                || (isFeature && !isValueOf(Keys.DATA_SPLIT_COLUMN, name) && !onlyIdentifies(name));
-    }
-
-    private StructType schema() {
-        return training == null ? new StructType() : training.schema();
-    }
-
-    private boolean identifies(String name) {
-        return isValueOf(Keys.DATA_ENTITY_COLUMN, name) || isValueOf(Keys.DATA_ID_COLUMN, name);
-    }
-
-    private boolean onlyIdentifies(String name) {
-        return identifies(name)
-                && configuration.value(Keys.DATA_FEATURES).stream()
-                        .map(ComposedText::of)
-                        .noneMatch(name::equals);
-    }
-
-    /** Whether the configuration refers to the column by more than "*". */
-    private boolean isNamed(String name) {
-        return hasRole(name)
-                || isValueOf(Keys.DATA_SPLIT_COLUMN, name)
-                || isValueOf(Keys.DATA_TIME_COLUMN, name)
-                || identifies(name)
-                || configuration.value(Keys.DATA_FEATURES).stream()
-                        .anyMatch(pattern -> !pattern.equals("*") && matchesColumn(pattern, schema(), name));
-    }
-
-    /** Whether the column is a label, the weight or the offset. */
-    private boolean hasRole(String name) {
-        return name.equals(label)
-                || configuration.value(Keys.DATA_LABEL_COLUMNS).stream()
-                        .map(ComposedText::of)
-                        .anyMatch(name::equals)
-                || isValueOf(Keys.DATA_WEIGHT_COLUMN, name)
-                || isValueOf(Keys.DATA_OFFSET_COLUMN, name)
-                || isValueOf(Keys.DATA_EXPOSURE_COLUMN, name);
-    }
-
-    private boolean isValueOf(Key<Optional<String>> key, String name) {
-        return configuration.value(key).map(ComposedText::of).equals(Optional.of(name));
-    }
-
-    /** Returns whether an entry of {@code data.features} means a column or its struct, to select it or to leave it out. */
-    public static boolean matches(String pattern, StructType schema, String name) {
-        return StructFields.withOuter(schema, name).anyMatch(each -> matchesColumn(pattern, schema, each));
-    }
-
-    /** Returns whether an entry of {@code data.features} is a column's own name.  A lone star is only a pattern. */
-    public static boolean names(String pattern, String name) {
-        return name.equals(ComposedText.of(pattern.startsWith("!") ? pattern.substring(1) : pattern))
-                && !pattern.equals("*");
-    }
-
-    /** Does what {@link #matches} does, without regard to structs.   {@code !NAME} leaves out only the column of that name, even if it has a star. */
-    public static boolean matchesColumn(String pattern, StructType schema, String name) {
-        boolean without = pattern.startsWith("!");
-        String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
-        return glob.equals(name)
-                || (glob.contains("*")
-                        && !(without && List.of(schema.fieldNames()).contains(glob))
-                        && name.matches("(?s)" + Pattern.quote(glob).replace("*", "\\E.*\\Q")));
+    private ColumnUse use() {
+        return new ColumnUse(configuration, label, training == null ? new StructType() : training.schema());
     }
 
     /** Returns {@code data.options} if they can be meant for files of this format, which they are if {@code data.path} has it. */

@@ -8,9 +8,9 @@ import org.apache.spark.sql.RuntimeConfig;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Quirk;
+import org.quorumsgd.reading.NewRows;
 import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.TableFormats;
-import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TableReading;
 
 /**
@@ -57,14 +57,8 @@ public record Table(String name) {
             Map<String, String> options,
             Optional<TableReading> trained,
             Set<Quirk> quirks) {
-        return TableOpener.openNew(
-                session,
-                "--data",
-                name,
-                isPath(session) ? Optional.of(format) : Optional.empty(),
-                options,
-                trained,
-                quirks);
+        return new NewRows("--data", name, isPath(session) ? Optional.of(format) : Optional.empty(), options)
+                .open(session, trained, quirks);
     }
 
     /** Whether its database is there; a path needs none. */

@@ -9,7 +9,7 @@ import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.experiment.Experiment;
-import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.preflight.MemoryNeeds;
 import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.sharding.AgentHeap;
 import org.quorumsgd.sharding.Residents;
@@ -37,8 +37,8 @@ record ShardedEnsembles(JavaSparkContext context, JobLabels labels, Experiment e
     }
 
     static AgentHeap heap(JavaSparkContext context, Experiment experiment) {
-        MemoryEstimate agent = MemoryPreflight.ofAShardedAgent(
-                experiment, GrantedMemory.of(context.getConf(), 0, experiment.agents()));
+        MemoryEstimate agent =
+                MemoryNeeds.ofAShardedAgent(experiment, GrantedMemory.of(context.getConf(), 0, experiment.agents()));
         // In local mode the driver's estimate of the curvature may count on the whole heap.
         return context.isLocal() && experiment.workload().workers().isEmpty()
                 ? AgentHeap.ALL

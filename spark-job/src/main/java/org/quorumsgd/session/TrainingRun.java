@@ -132,7 +132,7 @@ final class TrainingRun {
         this.blocks = loaded.problem().blocks();
         this.dimension = loaded.problem().dimension();
         this.rules = experiment.selectionRules();
-        this.scheduler = experiment.workload().plateauScheduler();
+        this.scheduler = experiment.workload().optimiser().onPlateau();
         this.selection = resumed.in(exchange.store());
         exchange.retain(selection.parameters());
         this.length = experiment.length();

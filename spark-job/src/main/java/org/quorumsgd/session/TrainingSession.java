@@ -28,7 +28,7 @@ import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Replay;
-import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.preflight.MemoryNeeds;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
@@ -281,7 +281,7 @@ final class TrainingSession {
         if (steps == 0) {
             return;
         }
-        if (exchange.store() != VectorStore.HEAP && !MemoryPreflight.driverHoldsAllAgents(experiment)) {
+        if (exchange.store() != VectorStore.HEAP && !MemoryNeeds.driverHoldsAllAgents(experiment)) {
             console.println(
                     "No forecast: it needs whole vectors of all agents, for which the driver has too little memory");
             return;

@@ -19,14 +19,10 @@ import org.quorumsgd.arrow.ArrowPartitions;
 import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.Notice;
-import org.quorumsgd.config.OptimiserName;
-import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Quirk;
-import org.quorumsgd.config.SuccessMeasure;
 import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.files.RunDirectory;
@@ -49,7 +45,6 @@ import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.Safetensors;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
-import org.quorumsgd.schedule.Schedule;
 import org.quorumsgd.table.select.TablePlan;
 
 /**
@@ -64,7 +59,7 @@ record PythonWorkload(
         Interpreter interpreter,
         Trial trial,
         Scheduler scheduler,
-        Optional<PlateauScheduler> plateauScheduler,
+        OwnOptimiser optimiser,
         Map<String, String> earlierSha256,
         EarlierRun.Leaks leaks,
         boolean hasScaledRates,
@@ -76,8 +71,6 @@ record PythonWorkload(
 
     /** The vectors in a worker beside those of the trial: the old position, velocity and squares twice, and the quorum variable. */
     private static final int WORKER_VECTORS = 6;
-
-    private static final String HIDDEN_STATE = "the same minibatch gave two different gradients or predictions";
 
     /** Counts the table's rows and tries the model, each once for all runs of a command. */
     static PythonWorkload prepare(
@@ -118,11 +111,11 @@ record PythonWorkload(
                                     ? OptionalDouble.empty()
                                     : OptionalDouble.of(trial.findings().learningRate()),
                             trial.settings());
-            check(configuration, table, trial.findings());
+            TrialChecks.require(configuration, table, trial.findings());
             RunLength length = RunLength.of(configuration, table.trainingRows());
             long steps = length.plannedSteps(configuration);
             double epochSteps = 1 / length.epochs(1);
-            Scheduler scheduler = configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON
+            Scheduler scheduler = OwnOptimiser.isUsed(configuration)
                     ? Scheduler.of(context, interpreter, configuration, trial, steps, epochSteps)
                     : Scheduler.none(steps, epochSteps);
             return new PythonWorkload(
@@ -131,9 +124,7 @@ record PythonWorkload(
                     interpreter,
                     earlier.map(trial::startedFrom).orElse(trial),
                     scheduler,
-                    Optional.ofNullable(scheduler.onPlateau())
-                            .map(own -> PlateauScheduler.of(
-                                    own, configuration, trial.findings().metricNames(), table.validationRows())),
+                    OwnOptimiser.of(configuration, trial, scheduler, table.validationRows()),
                     from.map(run -> run.sha256(given)).orElse(Map.of()),
                     recorded.map(files -> EarlierRun.Leaks.none(files.seenRows()))
                             .or(() -> from.map(run -> run.leaks(table.fittedSplit(), SeenRows.UNKNOWN)))
@@ -154,63 +145,6 @@ record PythonWorkload(
                 && embedded < 0.75 * layout.dimension()
                 && layout.buffers().isEmpty()
                 && !findings.traits().projects();
-    }
-
-    private static void check(Configuration configuration, ArrowTable table, Trial.Findings findings) {
-        Problems problems = new Problems();
-        if (!findings.reproducible() && configuration.value(Keys.PYTHON_REPRODUCIBLE)) {
-            problems.invalid(
-                    "model",
-                    HIDDEN_STATE + findings.suspects(),
-                    "no hidden state: keep what changes in a registered buffer, count steps with rows.step, and draw from the global generators of torch, random or numpy.random; python.reproducible = false trains it anyway");
-        }
-        if (findings.optimiser() == null && configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON) {
-            problems.invalid(
-                    configuration, Keys.OPTIMISER_NAME, "another one, because the model provides no optimizer");
-        }
-        if (configuration.value(Keys.EXCHANGE_DELAY) > 0
-                && !findings.layout().ownBuffers().isEmpty()) {
-            problems.invalid(
-                    configuration,
-                    Keys.EXCHANGE_DELAY,
-                    "0, because the buffer " + findings.layout().ownBuffers().get(0) + " would miss the delayed steps");
-        }
-        if (findings.synchronizedNorm() != null && configuration.value(Keys.AGENTS) > 1) {
-            problems.invalid(
-                    "layer " + findings.synchronizedNorm(),
-                    "SyncBatchNorm, but agents share no statistics within a step",
-                    "at least 16 rows for each agent at a time, one agent, or GroupNorm");
-        }
-        List<String> names = findings.metricNames();
-        for (Key<Optional<String>> key : List.of(Keys.PYTHON_MAXIMIZE, Keys.PYTHON_MINIMIZE)) {
-            if (names != null
-                    && configuration
-                            .value(key)
-                            .filter(name -> !names.contains(name))
-                            .isPresent()) {
-                problems.invalid(
-                        configuration,
-                        key,
-                        "a name that metrics or loss returns: "
-                                + (names.isEmpty() ? "there is none" : String.join(", ", names)));
-            }
-        }
-        double rate = configuration.value(Keys.LEARNING_RATE_INITIAL);
-        if (configuration.value(Keys.LEARNING_RATE_FLOOR) > rate) {
-            problems.invalid(configuration, Keys.LEARNING_RATE_FLOOR, "at most learning-rate.initial = " + rate);
-        }
-        if (table.validationRows() == 0 && configuration.evaluatesAgents()) {
-            problems.invalid(
-                    configuration,
-                    Keys.DATA_VALIDATION_FRACTION,
-                    "more, so that there is at least one row to evaluate agents on");
-        }
-        if (configuration.rule().judgesAgents()
-                && configuration.value(Keys.STATE_MEASURE) == SuccessMeasure.VALIDATION_ERROR
-                && findings.layout().label() == null) {
-            problems.invalid(configuration, Keys.STATE_MEASURE, "another one, because the model is no classifier");
-        }
-        problems.throwIfAny();
     }
 
     /** Another PyTorch may round differently. */
@@ -269,7 +203,7 @@ record PythonWorkload(
     @Override
     public Merging merging() {
         OptimiserTraits traits = trial.findings().traits();
-        boolean dilutes = usesOwnOptimiser()
+        boolean dilutes = OwnOptimiser.isUsed(configuration)
                 ? traits.adaptive() && !traits.projects()
                 : configuration.value(Keys.OPTIMISER_NAME).isAdam();
         Layout layout = trial.findings().layout();
@@ -289,25 +223,6 @@ record PythonWorkload(
                                         Stream.of(
                                                 new Merging.Span(layout.remaindersBegin(), layout.statisticsLength())))
                                 .toList());
-    }
-
-    /** An optimiser without a rate, or one that finds its own, reports 1. */
-    @Override
-    public boolean hasAdaptiveRate() {
-        return usesOwnOptimiser() && trial.findings().traits().adaptive() && !findsOwnRate();
-    }
-
-    @Override
-    public boolean findsOwnRate() {
-        return usesOwnOptimiser() && trial.findings().learningRate() == 1;
-    }
-
-    @Override
-    public double momentumGain() {
-        Double gain = scheduler.exists()
-                ? scheduler.momentumGain()
-                : trial.findings().traits().momentumGain();
-        return usesOwnOptimiser() && gain != null ? gain : 1;
     }
 
     private static List<Merging.Span> spans(List<Safetensors.Tensor> tensors, Predicate<String> isWanted) {
@@ -369,7 +284,7 @@ record PythonWorkload(
         sha256.put(TableWorkload.name(configuration), table.sha256());
         sha256.put(Layout.DESCRIPTION, trial.findings().layout().sha256());
         sha256.putAll(earlierSha256);
-        plateauScheduler.ifPresent(own -> own.addTo(sha256));
+        optimiser.onPlateau().ifPresent(own -> own.addTo(sha256));
         return sha256;
     }
 
@@ -377,54 +292,14 @@ record PythonWorkload(
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(table.notes());
         warnings.addAll(leaks.warnings());
-        warnings.addAll(trial.findings().warnings());
-        if (trial.findings().nondeterministic() != null) {
-            warnings.add(Workload.nondeterminismWarning(trial.findings().nondeterministic()));
-        }
-        if (!trial.findings().reproducible()) {
-            warnings.add("The result is not reproducible, and a failure changes it: " + HIDDEN_STATE
-                    + trial.findings().suspects());
-        }
-        if (trial.findings().optimiser() != null && !usesOwnOptimiser()) {
-            warnings.add("The model's " + trial.findings().optimiser() + " is not used with optimiser.name = "
-                    + configuration.value(Keys.OPTIMISER_NAME).label());
-        }
-        if (usesOwnOptimiser()
-                && configuration.rule().takesMomentum()
-                && trial.findings().traits().momentumGain() == null) {
-            warnings.add("The optimiser " + trial.findings().optimiser()
-                    + " is not known, so it keeps any momentum, with which " + configuration.algorithm()
-                    + " may overshoot");
-        }
-        if (usesOwnOptimiser()
-                && configuration.value(Keys.AGENTS) > 1
-                && trial.findings()
-                        .traits()
-                        .ignoresExchanges(length().steering(configuration).isPresent())) {
-            warnings.add("The optimiser " + trial.findings().optimiser()
-                    + " steps its own copy of the weights, which undoes every exchange, so the agents are not coupled. Keep that copy in"
-                    + " optimizer.state, and leave the rounds steered");
-        }
+        warnings.addAll(TrialChecks.warnings(configuration, table, trial.findings()));
         return warnings;
-    }
-
-    private RunLength length() {
-        return RunLength.of(configuration, table.trainingRows());
-    }
-
-    private boolean usesOwnOptimiser() {
-        return configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON;
-    }
-
-    @Override
-    public long optimiserFloats() {
-        return usesOwnOptimiser() ? trial.size().optimiserFloatsIn(configuration) : 0;
     }
 
     /** Returns the needs of an agent that is not sharded. The heap holds the optimiser's old and new state. */
     @Override
     public MemoryEstimate agentMemory() {
-        double state = 2.0 * Float.BYTES * optimiserFloats();
+        double state = 2.0 * Float.BYTES * optimiser.stateFloats();
         double vectors = device().equals("cpu")
                 ? (WORKER_VECTORS + Math.signum(configuration.value(Keys.EXCHANGE_DELAY))) * Float.BYTES * parameters()
                 : 0;
@@ -450,7 +325,7 @@ record PythonWorkload(
                 trial.findings().deviceMemory(),
                 (double) Float.BYTES * trial.findings().layout().statisticsLength(),
                 trial.model().code().content().length,
-                usesOwnOptimiser(),
+                OwnOptimiser.isUsed(configuration),
                 trial.findings().traits().projects(),
                 withRows(new MemoryEstimate(0, 0, 0)).withWorker(shared));
     }
@@ -491,11 +366,6 @@ record PythonWorkload(
     public List<Notice> enable() {
         return List.of(Notice.note("Python " + versions().get("python") + " (" + interpreter.executable()
                 + "), PyTorch " + versions().get("pytorch") + " on " + device()));
-    }
-
-    @Override
-    public Optional<Schedule> learningRateFactor() {
-        return scheduler.exists() ? Optional.of(scheduler) : Optional.empty();
     }
 
     @Override

@@ -20,7 +20,6 @@ import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
-import org.quorumsgd.schedule.Schedule;
 
 /** What the agents of a run train on, as far as it is known and checked without reading the data. */
 public interface Workload {
@@ -97,19 +96,8 @@ public interface Workload {
         return Merging.MEAN;
     }
 
-    /** Returns whether the model has an adaptive optimiser of its own, whose rate may be raised. */
-    default boolean hasAdaptiveRate() {
-        return false;
-    }
-
-    /** Returns whether the model's own optimiser finds its step length itself, which is assumed if its rate is 1 or missing. */
-    default boolean findsOwnRate() {
-        return false;
-    }
-
-    /** Returns the factor by which the momentum of the model's own optimiser lengthens its steps. */
-    default double momentumGain() {
-        return 1;
+    default OwnOptimiser optimiser() {
+        return OwnOptimiser.NONE;
     }
 
     /** Returns the column that gives the examples a time, if they keep one. */
@@ -155,11 +143,6 @@ public interface Workload {
         return Optional.empty();
     }
 
-    /** Returns the length of the state of the model's own optimiser. */
-    default long optimiserFloats() {
-        return 0;
-    }
-
     /** Multiplications with an addition each on one example's way through the model; NaN where nobody knows. */
     double multiplyAdds();
 
@@ -199,16 +182,6 @@ public interface Workload {
      */
     default LoadedWorkload loadHere() {
         throw new UnsupportedOperationException(description());
-    }
-
-    /** Returns what the model's own scheduler multiplies the learning rate by. */
-    default Optional<Schedule> learningRateFactor() {
-        return Optional.empty();
-    }
-
-    /** Returns the model's own scheduler if it reacts to evaluations. */
-    default Optional<PlateauScheduler> plateauScheduler() {
-        return Optional.empty();
     }
 
     /**

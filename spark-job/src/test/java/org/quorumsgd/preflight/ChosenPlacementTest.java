@@ -151,8 +151,7 @@ final class ChosenPlacementTest {
         Experiment spread = prepare.apply("placement = spread");
         Problems problems = new Problems();
 
-        MemoryPreflight.of(spread, ChosenPlacement.of(spread, small), small, 4e9)
-                .check(problems);
+        MemoryNeeds.of(spread, ChosenPlacement.of(spread, small), small, 4e9).check(problems);
 
         assertThatThrownBy(problems::throwIfAny).hasMessageStartingWith("Invalid spark.executor.memory: 540");
         assertThat(ChosenPlacement.of(prepare.apply(""), small).text()).contains("too little memory to cache");

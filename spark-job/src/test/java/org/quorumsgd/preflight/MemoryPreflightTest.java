@@ -214,7 +214,7 @@ class MemoryPreflightTest {
     private static double heapOfAnAgent(String optimiser) {
         Configuration configuration = ConfigurationLoader.fromText(
                 "problem = quadratic, quadratic.dimension = 1000, optimiser.name = " + optimiser, "test", List.of());
-        return MemoryPreflight.of(
+        return MemoryNeeds.of(
                         new Experiment(configuration, NoiseWorkload.of(configuration), null),
                         new ChosenPlacement(ChosenPlacement.Place.DRIVER, "one JVM", true),
                         new SparkConf(false).setMaster("local[2]"),
@@ -278,7 +278,7 @@ class MemoryPreflightTest {
                 List.of("algorithm=" + algorithm, "optimiser.name=" + optimiser));
         Experiment experiment = new Experiment(configuration, NoiseWorkload.of(configuration), null);
         SparkConf yarn = new SparkConf(false).set("spark.master", "yarn");
-        assertThat(MemoryPreflight.of(experiment, ChosenPlacement.of(experiment, yarn), yarn, GIB)
+        assertThat(MemoryNeeds.of(experiment, ChosenPlacement.of(experiment, yarn), yarn, GIB)
                         .driverVectors())
                 .isEqualTo(vectors);
     }

@@ -165,14 +165,8 @@ final class NestedFilesTest {
         TableOpener opener = Sources.opener(json(training), quirks);
         opener.open(session);
 
-        OpenedTable table = TableOpener.openNew(
-                session,
-                "--data",
-                json(later).toString(),
-                Optional.of("json"),
-                Map.of(),
-                Optional.of(opener.reading()),
-                quirks);
+        OpenedTable table = new NewRows("--data", json(later).toString(), Optional.of("json"), Map.of())
+                .open(session, Optional.of(opener.reading()), quirks);
 
         assertThat(Sources.json(table.raw().select("c")))
                 .containsExactly(expected.replace('\'', '"').split(";"));

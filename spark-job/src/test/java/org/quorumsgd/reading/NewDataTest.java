@@ -91,8 +91,7 @@ final class NewDataTest {
 
     private OpenedTable opened(TableReading trained, String format, String text) throws IOException {
         String path = write("new." + format, text).toString();
-        return TableOpener.openNew(
-                session, "--data", path, Optional.of(format), Map.of(), Optional.of(trained), Set.of());
+        return new NewRows("--data", path, Optional.of(format), Map.of()).open(session, Optional.of(trained), Set.of());
     }
 
     private List<String> rows(String text) throws IOException {
@@ -239,14 +238,8 @@ final class NewDataTest {
         expected.forEach((file, row) -> {
             TableOpener opener = new TableOpener(Sources.configuration(file, settings));
             assertThat(Sources.json(opener.open(session))).startsWith(row);
-            OpenedTable scored = TableOpener.openNew(
-                    session,
-                    "--data",
-                    parquet,
-                    Optional.of("parquet"),
-                    Map.of("nullValue", "-999"),
-                    Optional.of(opener.reading()),
-                    Set.of());
+            OpenedTable scored = new NewRows("--data", parquet, Optional.of("parquet"), Map.of("nullValue", "-999"))
+                    .open(session, Optional.of(opener.reading()), Set.of());
             assertThat(Sources.json(scored.typed())).containsExactly(row);
         });
     }

@@ -458,8 +458,8 @@ final class TextFilesTest {
     }
 
     private static Dataset<Row> scored(String path, Preprocessing preparation) {
-        Dataset<Row> table = TableOpener.openNew(
-                        session, "--data", path, Optional.of("csv"), Map.of(), Optional.empty(), Set.of())
+        Dataset<Row> table = new NewRows("--data", path, Optional.of("csv"), Map.of())
+                .open(session, Optional.empty(), Set.of())
                 .typed();
         return table.select(org.quorumsgd.table.RowNumbers.of(table.schema(), preparation));
     }

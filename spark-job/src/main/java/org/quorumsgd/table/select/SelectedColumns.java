@@ -28,8 +28,8 @@ import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.reading.FeaturePatterns;
 import org.quorumsgd.reading.StructFields;
-import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.split.TableSplit;
 import org.quorumsgd.table.column.ColumnCasts;
@@ -91,11 +91,11 @@ public record SelectedColumns(
             boolean without = pattern.startsWith("!");
             String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
             List<String> matched = names.stream()
-                    .filter(name -> TableOpener.matches(pattern, schema, name)
+                    .filter(name -> FeaturePatterns.matches(pattern, schema, name)
                             && !StructFields.isExpanded(schema, schema.apply(name)))
                     .filter(name -> !(roles.has(name)
                                     || StructFields.withOuter(schema, name).anyMatch(notFeatures::contains))
-                            || TableOpener.names(pattern, name))
+                            || FeaturePatterns.names(pattern, name))
                     .sorted() // JSON has columns in this order, others may have any
                     .toList();
             if (matched.isEmpty()) {

@@ -14,6 +14,11 @@
   <description>What bin/quorum bench runs beside the job; target/deeplearning4j-peer.jar, and Deeplearning4j as it comes in target/as-it-comes</description>
 
   <dependencies>
+    <dependency>
+      <groupId>org.quorumsgd</groupId>
+      <artifactId>quorum-bench</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- Deeplearning4j and its Spark half as the job has them, and the acceleration. -->
     <dependency>
       <groupId>org.quorumsgd</groupId>

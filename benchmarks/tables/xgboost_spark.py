@@ -1,16 +1,12 @@
 """`xgboost.spark` at its defaults on two cores, for `bin/quorum bench`.
 
-xgboost_spark.py fit TABLE LABEL MASTER            prints "fitted" once it has a model, and then the test log loss
-xgboost_spark.py transform TABLE LABEL MASTER OUT  fits a model, and then times Parquet to scored Parquet on request
+xgboost_spark.py TABLE LABEL MASTER  prints "fitted" once it has a model, and then the test log loss
 """
 
 import os
 import sys
-import time
 
 import pyspark
-import xgboost
-from contender import serve
 from pyspark.ml import Pipeline, PipelineModel
 from pyspark.ml.evaluation import MulticlassClassificationEvaluator
 from pyspark.ml.feature import StringIndexer, VectorAssembler
@@ -34,7 +30,7 @@ def read(spark: SparkSession, table: str, label: str) -> DataFrame:
     return rows.withColumns({**days, "label": rows["label"].cast("int")})
 
 
-def main(task: str, table: str, label: str, master: str, out: str = "") -> None:
+def main(table: str, label: str, master: str) -> None:
     scala = "2.13" if pyspark.__version__ >= "4" else "2.12"  # for the workers of local-cluster
     os.environ.update(SPARK_LOCAL_IP="127.0.0.1", PYSPARK_PYTHON=sys.executable, SPARK_SCALA_VERSION=scala)
     spark = (
@@ -46,18 +42,8 @@ def main(task: str, table: str, label: str, master: str, out: str = "") -> None:
     )
     training, test = read(spark, table, label).randomSplit([0.8, 0.2], seed=1)
     model = fit(training)
-
-    def transform(_: int) -> float:
-        begin = time.perf_counter()
-        scored = model.transform(read(spark, table, label))
-        scored.select("label", "prediction").write.mode("overwrite").parquet(out)
-        return time.perf_counter() - begin
-
-    if task == "fit":
-        print("fitted", flush=True)
-        print(MulticlassClassificationEvaluator(metricName="logLoss").evaluate(model.transform(test)))  # type: ignore[arg-type]
-    else:
-        serve(f"XGBoost {xgboost.__version__} on pyspark {pyspark.__version__}", transform)
+    print("fitted", flush=True)
+    print(MulticlassClassificationEvaluator(metricName="logLoss").evaluate(model.transform(test)))  # type: ignore[arg-type]
 
 
 if __name__ == "__main__":

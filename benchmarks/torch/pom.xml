@@ -20,7 +20,8 @@
   <dependencies>
     <dependency>
       <groupId>org.quorumsgd</groupId>
-      <artifactId>quorum-common</artifactId>
+      <artifactId>quorum-bench</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.bytedeco</groupId>

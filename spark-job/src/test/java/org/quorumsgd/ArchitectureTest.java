@@ -215,7 +215,9 @@ final class ArchitectureTest {
                 .ensureAllClassesAreContainedInArchitecture();
         for (String name : rooms.keySet()) {
             // The training master is for Spark 3.5 alone; only the module tarball has the benchmarks on its class path.
-            rule = (Set.of("dl4j.spark", "bench", "suite").contains(name) ? rule.optionalLayer(name) : rule.layer(name))
+            rule = (Set.of("dl4j.spark", "contender", "bench", "suite").contains(name)
+                            ? rule.optionalLayer(name)
+                            : rule.layer(name))
                     .definedBy("org.quorumsgd." + name);
         }
         for (Map.Entry<String, String[]> room : rooms.entrySet()) {

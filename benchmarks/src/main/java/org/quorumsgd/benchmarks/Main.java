@@ -1,13 +1,7 @@
 package org.quorumsgd.benchmarks;
 
 import java.io.IOException;
-import java.util.Collection;
-import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.apache.spark.launcher.JavaModuleOptions;
-import org.openjdk.jmh.results.Result;
-import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.CommandLineOptionException;
@@ -16,11 +10,8 @@ import org.openjdk.jmh.runner.options.Options;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
-/** JMH with its own command line, and behind its table another: microseconds, GB/s and the share of the stream copy's. */
+/** JMH with its own command line, and defaults that suit these benchmarks. */
 public final class Main {
-    private static final String COPY = "streamCopy";
-    private static final String BYTES = "bytes";
-
     private Main() {}
 
     public static void main(String[] args) throws RunnerException, CommandLineOptionException, IOException {
@@ -29,12 +20,7 @@ public final class Main {
             given.showHelp();
             return;
         }
-        Collection<RunResult> results = new Runner(options(given)).run();
-        Map<String, Double> copies = results.stream()
-                .filter(result -> result.getParams().getBenchmark().endsWith(COPY))
-                .collect(Collectors.toMap(result -> result.getParams().getParam("n"), Main::gigabytesPerSecond));
-        System.out.printf(Locale.ROOT, "%n%-62s %12s %8s %10s%n", "benchmark", "us", "GB/s", "of a copy");
-        results.forEach(result -> print(result, copies));
+        new Runner(options(given)).run();
     }
 
     /** Short runs in one new JVM each, with what Spark's serializer needs open, unless the command line says otherwise. */
@@ -53,30 +39,5 @@ public final class Main {
                 .measurementTime(given.getMeasurementTime().orElse(second))
                 .jvmArgsPrepend(JavaModuleOptions.defaultModuleOptions().split(" "))
                 .build();
-    }
-
-    private static void print(RunResult result, Map<String, Double> copies) {
-        String name = result.getParams().getBenchmark().replace("org.quorumsgd.benchmarks.", "");
-        String parameters = result.getParams().getParamsKeys().stream()
-                .map(key -> key + "=" + result.getParams().getParam(key))
-                .collect(Collectors.joining(" "));
-        double micros = 1e-3 / result.getPrimaryResult().getScore();
-        double rate = gigabytesPerSecond(result);
-        Double copy = result.getParams().getParamsKeys().contains("n")
-                ? copies.get(result.getParams().getParam("n"))
-                : null;
-        System.out.printf(
-                Locale.ROOT,
-                "%-62s %12.2f %8s %10s%n",
-                name + " " + parameters,
-                micros,
-                Double.isNaN(rate) ? "" : String.format(Locale.ROOT, "%.1f", rate),
-                copy == null || Double.isNaN(rate) ? "" : String.format(Locale.ROOT, "%.2f", rate / copy));
-    }
-
-    /** Bytes per nanosecond. */
-    private static double gigabytesPerSecond(RunResult result) {
-        Result<?> bytes = result.getSecondaryResults().get(BYTES);
-        return bytes == null ? Double.NaN : bytes.getScore();
     }
 }

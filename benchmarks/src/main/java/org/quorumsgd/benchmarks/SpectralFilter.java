@@ -29,7 +29,7 @@ import org.quorumsgd.vector.Vector;
 /** The filter of the algorithm spectral on one of 32 executors' share of 110 million parameters, all in matrices of one width. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
+@OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Fork(jvmArgsAppend = "--add-modules=jdk.incubator.vector")
 @SuppressWarnings("NullAway.Init") // JMH sets the fields
 public class SpectralFilter {

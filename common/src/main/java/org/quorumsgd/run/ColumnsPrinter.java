@@ -28,8 +28,7 @@ public final class ColumnsPrinter {
             SimulationsTable.SCHEMA,
             CurvesTable.SCHEMA,
             DensityTable.SCHEMA,
-            LandscapeTable.SCHEMA,
-            BenchTable.SCHEMA);
+            LandscapeTable.SCHEMA);
 
     private static final Pattern LIST = Pattern.compile("(<!-- columns: ([a-z]+) -->\n)(?:.+\n)*");
 

@@ -33,7 +33,7 @@ import org.quorumsgd.migration.StoredFile;
  * {@code @JsonProperty} may be missing in a file, any other is required. Non-finite numbers are written as the strings NaN, Infinity and
  * -Infinity.
  */
-final class Json {
+public final class Json {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .annotationIntrospector(new RequiredUnlessMarked())
@@ -53,7 +53,7 @@ final class Json {
 
     private Json() {}
 
-    static byte[] pretty(Object value) {
+    public static byte[] pretty(Object value) {
         try {
             return (PRETTY.writeValueAsString(value) + "\n").getBytes(StandardCharsets.UTF_8);
         } catch (JsonProcessingException e) {
@@ -86,7 +86,7 @@ final class Json {
         return read(file, kind.migrate(file, tree) ? pretty(tree) : json, type);
     }
 
-    static <T> T read(String file, byte[] json, Class<T> type) {
+    public static <T> T read(String file, byte[] json, Class<T> type) {
         @Nullable T value;
         try {
             value = MAPPER.readValue(json, type);

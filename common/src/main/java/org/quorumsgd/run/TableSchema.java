@@ -54,12 +54,12 @@ public final class TableSchema {
         return position;
     }
 
-    static Builder named(String name) {
+    public static Builder named(String name) {
         return new Builder(name);
     }
 
     /** Declares each column in the line that makes its constant. */
-    static final class Builder {
+    public static final class Builder {
         private final String name;
         private final Map<String, Column> columns = new LinkedHashMap<>();
 
@@ -67,27 +67,27 @@ public final class TableSchema {
             this.name = name;
         }
 
-        Column longs(String column, String text) {
+        public Column longs(String column, String text) {
             return longs(column, "", text);
         }
 
-        Column longs(String column, String unit, String text) {
+        public Column longs(String column, String unit, String text) {
             return add(new Column(column, unit, Column.Type.LONG, text));
         }
 
-        Column doubles(String column, String text) {
+        public Column doubles(String column, String text) {
             return doubles(column, "", text);
         }
 
-        Column doubles(String column, String unit, String text) {
+        public Column doubles(String column, String unit, String text) {
             return add(new Column(column, unit, Column.Type.DOUBLE, text));
         }
 
-        Column strings(String column, String text) {
+        public Column strings(String column, String text) {
             return add(new Column(column, "", Column.Type.STRING, text));
         }
 
-        TableSchema build() {
+        public TableSchema build() {
             return new TableSchema(name, columns);
         }
 

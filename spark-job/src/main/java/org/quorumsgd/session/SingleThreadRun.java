@@ -20,7 +20,7 @@ import org.quorumsgd.workload.ImageWorkload;
 
 /**
  * Trains on images with all agents in the calling thread: no Spark, no evaluation and no files. This is the reference
- * implementation that tests and benchmarks compare a run with.
+ * implementation that tests compare a run with.
  */
 public record SingleThreadRun(Experiment experiment, LearningProblem problem) {
     public static SingleThreadRun of(Configuration configuration) {

@@ -1,7 +1,5 @@
 package org.quorumsgd.workload;
 
-import org.quorumsgd.agent.AgentState;
-import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ProblemName;
@@ -9,10 +7,7 @@ import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.NoiseImages;
-import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.dl4j.NetworkChoice;
-import org.quorumsgd.learning.Network;
-import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.task.CrossEntropy;
 
@@ -51,20 +46,5 @@ public final class NoiseWorkload {
     public static String networkJson(Configuration configuration) {
         return NetworkChoice.json(
                 configuration, SHAPE.input(), new CrossEntropy(CLASSES), new org.apache.hadoop.conf.Configuration());
-    }
-
-    /** The network with which agents start, as a finished run has its model. */
-    public static TrainedModel model(Configuration configuration) {
-        ImageWorkload workload = images(configuration);
-        Network network = workload.network().network();
-        AgentState start = network.start(0);
-        return TrainedModel.ofImages(
-                network,
-                new Model(start.position(), start.statistics()),
-                new Normalisation(new float[] {128, 128, 128}, new float[] {64, 64, 64}),
-                SHAPE,
-                new CrossEntropy(CLASSES),
-                workload.images().dataSet().train().labels().all(),
-                configuration.value(Keys.EVALUATION_BATCH_SIZE));
     }
 }

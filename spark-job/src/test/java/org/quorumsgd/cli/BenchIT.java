@@ -2,6 +2,8 @@ package org.quorumsgd.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,10 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.run.BenchReport;
-import org.quorumsgd.run.BenchTable;
-import org.quorumsgd.run.Row;
-import org.quorumsgd.run.TableReader;
 
 /** {@code bench} with real contenders in processes of their own; what they measure is not judged here. */
 @Tag("long")
@@ -23,37 +21,40 @@ final class BenchIT {
 
     @Test
     void eachComparisonIsMeasuredAndWritten() throws IOException {
-        try (JobProcess bench = bench("machine,small-round,start", "b")) {
+        try (JobProcess bench = bench("training,small-runs", "b")) {
             bench.endsWith(ExitCode.DONE);
             assertThat(bench.out())
-                    .anyMatch(line -> line.matches("  round / empty job +ratio .* <= 1.50 +(yes|no)"))
+                    .anyMatch(line -> line.matches("  Spark job / bare gradient loop +ratio .* >= 0.95 +(yes|no)"))
                     // bin/quorum would have said where it is
-                    .anyMatch(line -> line.startsWith("Left out: start comparison (no bin/quorum in "));
+                    .anyMatch(line -> line.startsWith("Left out: small-runs comparison (no conf/algorithms in "));
         }
         Path results = directory.resolve("b");
-        String file = results.resolve("bench.json").toString();
-        BenchReport report = BenchReport.fromJson(file, Files.readAllBytes(Path.of(file)));
-        assertThat(report.rows()).hasSize(5).allSatisfy(row -> {
-            assertThat(row.median()).isPositive().isFinite();
-            assertThat(row.samples()).isEqualTo(1);
+        JsonNode report =
+                new ObjectMapper().readTree(results.resolve("bench.json").toFile());
+        assertThat(report.get("contenders"))
+                .hasSize(2)
+                .allSatisfy(contender -> assertThat(contender.get("values")).hasSize(1));
+        assertThat(report.get("machine").fieldNames()).toIterable().contains("processor", "cores", "memory");
+        List<String> table = Files.readAllLines(results.resolve("bench.csv"));
+        assertThat(table).hasSize(1 + 3);
+        assertThat(report.get("rows")).hasSize(3).allSatisfy(row -> {
+            double median = row.get("median").doubleValue();
+            assertThat(median).isPositive().isFinite();
+            assertThat(row.get("samples").intValue()).isEqualTo(1);
+            assertThat(table)
+                    .anyMatch(line -> line.startsWith("training,"
+                            + row.get("what").asText() + "," + row.get("unit").asText() + "," + median + ","));
         });
-        assertThat(report.contenders())
-                .hasSize(4)
-                .allSatisfy(contender -> assertThat(contender.values()).hasSize(1));
-        assertThat(report.machine()).containsKeys("processor", "cores", "memory");
-        List<Row> table =
-                TableReader.readAll("bench.csv", Files.newInputStream(results.resolve("bench.csv")), BenchTable.SCHEMA);
-        assertThat(table).isEqualTo(report.rows().stream().map(BenchTable::row).toList());
         assertThat(results.resolve("logs")).isNotEmptyDirectory();
     }
 
     @Test
     void anUnknownComparisonEndsWithCode2AndNothingWritten() {
-        try (JobProcess bench = bench("machine,speed", "c")) {
+        try (JobProcess bench = bench("training,speed", "c")) {
             bench.endsWith(ExitCode.INVALID_INPUT);
             assertThat(bench.err())
-                    .anyMatch(
-                            line -> line.matches("Invalid --only: speed \\(expected one of training, .*, checkout\\)"));
+                    .anyMatch(line ->
+                            line.matches("Invalid --only: speed \\(expected one of training, .*, small-runs\\)"));
         }
         assertThat(directory.resolve("c")).doesNotExist();
     }
@@ -73,6 +74,8 @@ final class BenchIT {
                 "--quick",
                 "--repetitions",
                 "1",
+                "--set",
+                "model.preset=lenet",
                 "--only",
                 only,
                 "--out",

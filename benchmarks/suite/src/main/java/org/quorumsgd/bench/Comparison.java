@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.quorumsgd.contender.Contender;
-import org.quorumsgd.run.BenchReport;
 
 /**
  * Entrants that are measured in turn, A B C A B C ..., and what is claimed of them. What disturbs the machine hits neighbours

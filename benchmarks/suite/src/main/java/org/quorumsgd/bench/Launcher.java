@@ -26,9 +26,6 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
     /** Agents are the parallelism. */
     private static final Map<String, String> ONE_THREAD_AN_AGENT = Map.of("OMP_NUM_THREADS", "1");
 
-    /** Debian's, which Debian's NumPy belongs to. */
-    private static final String PYTHON = "/usr/bin/python3";
-
     private static final Map<String, String> THREADS_AS_IT_COMES = Map.of("OMP_NUM_THREADS", "");
 
     /** Starts a contender of quorum-bench.jar. */
@@ -49,18 +46,6 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
         return start(name, words, arguments, Map.of("OMP_NUM_THREADS", "1", "SPARK_HOME", home.toString()));
     }
 
-    /** The same in a JVM that has the vector module. */
-    public Contender withVectors(String name, String master, List<String> arguments) {
-        List<String> words = submitContender(
-                sparkHome, master, "--conf", "spark.driver.defaultJavaOptions=--add-modules=jdk.incubator.vector");
-        return start(name, words, arguments, ONE_THREAD_AN_AGENT);
-    }
-
-    /** The paper's first figure in NumPy. */
-    public Contender numpy(String name) {
-        return start(name, List.of(PYTHON, numpyProgram().toString()), List.of(), ONE_THREAD_AN_AGENT);
-    }
-
     /** Starts a preset in PyTorch's DistributedDataParallel. */
     public Contender pytorch(String name, List<String> arguments) {
         return start(name, List.of(sparksPython(), pytorchProgram().toString()), arguments, ONE_THREAD_AN_AGENT);
@@ -68,7 +53,7 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
 
     /** Deeplearning4j's own training on Spark, with the helper fix. */
     public Contender parameterAveraging(String name, String master, List<String> arguments) {
-        return start(name, submitPeer(master, jar.toString()), arguments, ONE_THREAD_AN_AGENT);
+        return start(name, submitPeer(master, jar + ":" + benchJar), arguments, ONE_THREAD_AN_AGENT);
     }
 
     /** The same without anything of ours on the class path but the measurement. */
@@ -90,11 +75,6 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
         return start(name, words, arguments, THREADS_AS_IT_COMES);
     }
 
-    /** With the {@code bin/quorum} of another checkout. */
-    public Launcher in(Path checkout) {
-        return new Launcher(jar, benchJar, sparkHome, checkout, logs, scratch);
-    }
-
     /** A file that ships in {@code conf}. */
     public Path configuration(String name) {
         return root.resolve("conf").resolve(name);
@@ -102,11 +82,6 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
 
     String quorum() {
         return root.resolve("bin/quorum").toString();
-    }
-
-    /** Whether NumPy and its program are there. */
-    public boolean hasNumpy() {
-        return Files.exists(numpyProgram()) && imports(PYTHON, "numpy");
     }
 
     /** Returns whether PyTorch and its program are there. */
@@ -143,10 +118,6 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
 
     public boolean hasParameterAveraging() {
         return Files.exists(parameterAveragingJar());
-    }
-
-    private Path numpyProgram() {
-        return root.resolve("benchmarks/numpy/simulate.py");
     }
 
     private Path torchJar() {

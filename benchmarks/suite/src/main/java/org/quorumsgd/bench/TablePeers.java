@@ -3,28 +3,17 @@ package org.quorumsgd.bench;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.contender.Contender;
 
 /** Starts the Python programs of {@code benchmarks/tables}, with the interpreter that {@code PYSPARK_PYTHON} names. */
 public record TablePeers(Launcher launcher) {
-    private static final String MODULES = "pandas, pyarrow, pyspark, sklearn, torch, xgboost";
+    private static final String MODULES = "pandas, pyarrow, pyspark, sklearn, xgboost";
 
     /** The peers bring their own Spark, and choose their threads themselves. */
-    private static final Map<String, String> UNSET = Map.of(
-            "SPARK_HOME",
-            "",
-            "OMP_NUM_THREADS",
-            "",
-            "LOG4J_CONFIGURATION_FILE",
-            "",
-            "SPARK_SUBMIT_OPTS",
-            "",
-            "SPARK_CONF_DIR",
-            "");
+    private static final List<String> UNSET =
+            List.of("SPARK_HOME", "OMP_NUM_THREADS", "LOG4J_CONFIGURATION_FILE", "SPARK_SUBMIT_OPTS", "SPARK_CONF_DIR");
 
     /** Returns what is missing to run the programs, or null. */
     public @Nullable String obstacle() {
@@ -51,7 +40,7 @@ public record TablePeers(Launcher launcher) {
     public Fit fitXgboost(Path table, String label, String master) {
         long begin = System.nanoTime();
         double[] found = new double[2];
-        run(command("xgboost_spark.py", "fit", table.toString(), label, master), line -> {
+        run(command("xgboost_spark.py", table.toString(), label, master), line -> {
             if (line.equals("fitted")) {
                 found[0] = (System.nanoTime() - begin) * 1e-9;
             } else if (line.matches("\\d+\\.\\d+")) {
@@ -61,20 +50,6 @@ public record TablePeers(Launcher launcher) {
         return new Fit(found[0], found[1]);
     }
 
-    /** Starts a session that has fitted XGBoost and times its {@code transform}. */
-    public Contender xgboostSession(Path table) {
-        String out = launcher.scratch().resolve("xgboost-scores").toString();
-        return new ContenderProcess(
-                "xgboost.spark",
-                command("xgboost_spark.py", "transform", table.toString(), "label", "local[2]", out),
-                UNSET,
-                log("xgboost-session"));
-    }
-
-    public Contender torchLoop() {
-        return new ContenderProcess("PyTorch", command("torch_loop.py"), UNSET, log("torch-table"));
-    }
-
     private List<String> command(String program, String... arguments) {
         String file =
                 launcher.root().resolve("benchmarks/tables").resolve(program).toString();
@@ -82,13 +57,9 @@ public record TablePeers(Launcher launcher) {
                 .toList();
     }
 
-    private Path log(String name) {
-        return launcher.logs().resolve(name + ".log");
-    }
-
     private void run(List<String> command, Consumer<String> lines) {
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().keySet().removeAll(UNSET.keySet());
-        WholeCommand.run(builder, log("python"), lines);
+        builder.environment().keySet().removeAll(UNSET);
+        WholeCommand.run(builder, launcher.logs().resolve("python.log"), lines);
     }
 }

@@ -8,15 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.bench.BenchReport;
+import org.quorumsgd.bench.BenchTable;
 import org.quorumsgd.bench.Comparison;
 import org.quorumsgd.bench.Launcher;
 import org.quorumsgd.bench.Machine;
@@ -26,8 +25,6 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Versions;
-import org.quorumsgd.run.BenchReport;
-import org.quorumsgd.run.BenchTable;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.TableWriter;
 import picocli.CommandLine.Command;
@@ -51,16 +48,8 @@ public final class BenchCommand implements AddedCommand {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "These comparisons, of: training, convolutions, long-rounds, round, small-round, driver, memory, start, evaluation,"
-                            + " machine, simulation, score, tables, time-to-model, million-rows, ten-million-rows, exchange, small-runs, checkout. Default: all, the last with --against;"
-                            + " --quick leaves out convolutions, long-rounds, memory, and those from evaluation to small-runs.")
+                    "These comparisons, of: training, convolutions, long-rounds, time-to-model, exchange, small-runs. Default: all, or training with --quick.")
     private List<String> only = List.of();
-
-    @Option(
-            names = "--against",
-            paramLabel = "DIR",
-            description = "Another checkout of Quorum, whose commands are timed beside ours.")
-    private @Nullable Path against;
 
     @Option(
             names = "--repetitions",
@@ -107,14 +96,7 @@ public final class BenchCommand implements AddedCommand {
                     root.toAbsolutePath(),
                     logs.toAbsolutePath(),
                     scratch);
-            BenchReport report = run(
-                    new Comparisons(
-                            launcher,
-                            quick,
-                            repetitions,
-                            overrides,
-                            Optional.ofNullable(against).map(Path::toAbsolutePath)),
-                    start);
+            BenchReport report = run(new Comparisons(launcher, quick, repetitions, overrides), start);
             write(report, directory);
             new BenchText(report).lines().forEach(console::println);
             console.println("Written to " + directory);
@@ -122,7 +104,7 @@ public final class BenchCommand implements AddedCommand {
                     ? ExitCode.FAILED.code
                     : ExitCode.DONE.code;
         } finally {
-            delete(scratch);
+            FileUtils.deleteDirectory(scratch.toFile()); // links are not followed
         }
     }
 
@@ -131,9 +113,6 @@ public final class BenchCommand implements AddedCommand {
         only.stream()
                 .filter(name -> !Comparisons.NAMES.contains(name))
                 .forEach(name -> problems.invalid("--only", name, "one of " + String.join(", ", Comparisons.NAMES)));
-        if (against == null ? only.contains("checkout") : !Files.isExecutable(against.resolve("bin/quorum"))) {
-            problems.invalid("--against", Objects.toString(against, "none"), "a checkout of Quorum, with bin/quorum");
-        }
         if (repetitions < 0) {
             problems.invalid("--repetitions", repetitions, "at least 1, or none");
         }
@@ -207,15 +186,6 @@ public final class BenchCommand implements AddedCommand {
                     type.getProtectionDomain().getCodeSource().getLocation().toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    /** Links are deleted, not followed. */
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> paths = Files.walk(directory)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
         }
     }
 }

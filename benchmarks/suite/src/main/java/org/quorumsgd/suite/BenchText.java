@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.quorumsgd.batch.TextTable;
+import org.quorumsgd.bench.BenchReport;
 import org.quorumsgd.bench.Comparison;
-import org.quorumsgd.run.BenchReport;
 
 /** A benchmark's results for a reader. */
 record BenchText(BenchReport report) {

@@ -29,9 +29,6 @@ public final class ContenderCommand implements AddedCommand {
     @Option(names = "--file", paramLabel = "CONF")
     private @Nullable Path file;
 
-    @Option(names = "--threads", paramLabel = "N")
-    private int threads = 1;
-
     @Option(names = "--image", split = ",", paramLabel = "CHANNELS,HEIGHT,WIDTH")
     private @Nullable List<Integer> image;
 
@@ -53,29 +50,11 @@ public final class ContenderCommand implements AddedCommand {
                 ? ConfigurationLoader.fromFile(file, settings)
                 : ConfigurationLoader.fromText("", "bench", settings);
         return switch (kind) {
-            case JOB ->
-                new JobContender(configuration, workload(configuration), JobContender.Measure.IMAGES_PER_SECOND);
-            case OVERHEAD -> new JobContender(configuration, JobContender.Measure.OVERHEAD_MILLIS);
-            case ROUND -> new JobContender(configuration, JobContender.Measure.ROUND_MILLIS);
+            case JOB -> new JobContender(configuration, workload(configuration));
             case EXCHANGE -> new ExchangeContender();
-            case HEAP -> new JobContender(configuration, JobContender.Measure.HEAP_VECTORS);
-            case STORAGE -> new JobContender(configuration, JobContender.Measure.STORAGE_VECTORS);
-            case EMPTY_JOB -> new EmptyJobContender(configuration);
-            case DRIVER -> new DriverContender(configuration, DriverContender.Round.PLAIN);
-            case LOGGED_DRIVER -> new DriverContender(configuration, DriverContender.Round.LOGGED);
-            case BARE_LOOP -> ThreadsContender.bareLoops(configuration);
-            case SCORE -> new ScoringContender(configuration);
-            case FORWARD_PASS -> ThreadsContender.forwardPasses(configuration, threads);
-            case MATRIX_PRODUCT -> ThreadsContender.matrixProducts(threads);
-            case STREAM_COPY -> ThreadsContender.streamCopies(threads);
-            case SIMULATIONS -> ThreadsContender.simulations(configuration, threads);
-            case SIMULATION_JOB -> new SimulationJobContender(configuration);
-            case TRANSFORM -> new TransformContender(configuration);
+            case BARE_LOOP -> new BareLoopContender(configuration);
             case WHOLE_RUN -> new WholeRunContender(configuration);
-            case ORACLE -> OracleContender.of(configuration);
-            case ORACLE_OF_LAYERS -> OracleContender.of(configuration).byLayers();
-            case IMAGE_PERCEPTRON -> new EstimatorContender(configuration);
-            case QUORUM, PERCEPTRON, LOGISTIC_REGRESSION, BOOSTED_TREES -> new EstimatorContender(kind, configuration);
+            case PERCEPTRON -> new PerceptronContender(configuration);
         };
     }
 }

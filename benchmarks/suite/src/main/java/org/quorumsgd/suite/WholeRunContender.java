@@ -20,7 +20,7 @@ import org.quorumsgd.session.RunLauncher;
 
 /**
  * Seconds of a run as {@code train} does it once Spark is there: checks, data, forecast, rounds, evaluations, events, all files. The amount is
- * runs, or {@link EstimatorContender#JUDGE} for the last one's percentage of wrong test examples.
+ * runs, or {@link PerceptronContender#JUDGE} for the last one's percentage of wrong test examples.
  */
 public final class WholeRunContender implements Contender {
     private final Configuration configuration;
@@ -56,7 +56,7 @@ public final class WholeRunContender implements Contender {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return amount == EstimatorContender.JUDGE ? 100 * testError : (System.nanoTime() - begin) * 1e-9 / amount;
+        return amount == PerceptronContender.JUDGE ? 100 * testError : (System.nanoTime() - begin) * 1e-9 / amount;
     }
 
     private void train() throws IOException {

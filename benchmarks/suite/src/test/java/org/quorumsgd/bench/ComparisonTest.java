@@ -11,7 +11,6 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.contender.Contender;
-import org.quorumsgd.run.BenchReport;
 
 final class ComparisonTest {
     private final List<String> calls = Collections.synchronizedList(new ArrayList<>());

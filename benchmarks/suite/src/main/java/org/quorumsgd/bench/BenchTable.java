@@ -1,4 +1,8 @@
-package org.quorumsgd.run;
+package org.quorumsgd.bench;
+
+import org.quorumsgd.run.Column;
+import org.quorumsgd.run.Row;
+import org.quorumsgd.run.TableSchema;
 
 /** {@code bench.csv}: one row for each line of the benchmark's table. */
 public final class BenchTable {

@@ -1,4 +1,4 @@
-package org.quorumsgd.run;
+package org.quorumsgd.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.run.TableWriter;
 
 final class BenchReportTest {
     private static final BenchReport.Row JUDGED =

@@ -1,4 +1,4 @@
-package org.quorumsgd.run;
+package org.quorumsgd.bench;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.run.Json;
 
 /**
  * What a benchmark was run on and what came out: {@code bench.json}.

@@ -33,6 +33,18 @@ import org.quorumsgd.vector.Vector;
  * A pure function of its arguments.
  */
 public final class AgentRound {
+    /**
+     * The agent after its steps.
+     *
+     * @param lossSum the sum of the steps' losses; after a divergence, the last one alone
+     * @param gradientNormSum the same for the norms of their gradients
+     */
+    private record Stepped(
+            AgentState state,
+            double lossSum,
+            double gradientNormSum,
+            @Nullable Divergence divergence) {}
+
     private AgentRound() {}
 
     /**
@@ -83,8 +95,7 @@ public final class AgentRound {
         Optional<StepSums> begun = here.beginSums();
         if (begun.isPresent()) {
             try (StepSums sums = begun.get()) {
-                PartialRound done = steps(
-                        state, PartialRound.before(at), plan.localSteps(), plan, signal, rules, objective, here, sums);
+                Stepped done = steps(state, at, plan, signal, rules, objective, here, sums);
                 if (done.divergence() != null || Double.isFinite(done.lossSum() + done.gradientNormSum())) {
                     return conclude(state, at.position(), done, plan, signal, rules, objective, here, leaving);
                 }
@@ -93,56 +104,29 @@ public final class AgentRound {
             // Some step was not finite. The round is repeated with a check after each, to find it.
             at = here.arrive(state);
         }
-        PartialRound done =
-                steps(state, PartialRound.before(at), plan.localSteps(), plan, signal, rules, objective, here, null);
+        Stepped done = steps(state, at, plan, signal, rules, objective, here, null);
         return conclude(state, at.position(), done, plan, signal, rules, objective, here, leaving);
     }
 
-    /** Takes the first steps of a round, which another JVM may {@link #finish}. The objective must compute in host memory, and the round have no delay. */
-    public static PartialRound begin(
-            AgentState state, int steps, RoundPlan plan, CommonSignal sent, AgentRules rules, Objective objective) {
-        CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
-        return steps(state, PartialRound.before(state), steps, plan, signal, rules, objective, Residence.HOST, null);
-    }
-
-    /** Takes the remaining steps. The result is that of {@link #run}, bit for bit. */
-    public static RoundResult finish(
-            AgentState state,
-            PartialRound begun,
-            RoundPlan plan,
-            CommonSignal sent,
-            AgentRules rules,
-            Objective objective) {
-        CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
-        PartialRound done = begun.divergence() == null
-                ? steps(state, begun, plan.localSteps(), plan, signal, rules, objective, Residence.HOST, null)
-                : begun;
-        return conclude(state, state.position(), done, plan, signal, rules, objective, Residence.HOST, Leaving.ALL);
-    }
-
     /**
-     * @param until the number of the round's steps that are done afterwards
+     * @param at the state before the round, in the objective's memory
      * @param sums null if each step's loss and norm are read and checked
      */
-    private static PartialRound steps(
+    private static Stepped steps(
             AgentState state,
-            PartialRound from,
-            int until,
+            AgentState at,
             RoundPlan plan,
             CommonSignal signal,
             AgentRules rules,
             Objective objective,
             Residence here,
             @Nullable StepSums sums) {
-        AgentState at = from.state();
-        int first = (int) (at.step() - state.step());
-        boolean fromQuorum = plan.fromQuorum() && first == 0;
-        Vector position = fromQuorum
+        Vector position = plan.fromQuorum()
                 ? ErrorFeedback.atQuorum(state, at.position(), signal.position(), here)
                 : here.writable(at.position());
         Moments moments = Moments.of(at, plan, rules.optimiser(), objective, here);
         Vector velocity = moments.velocity();
-        Vector common = fromQuorum || (first == 0 && plan.strength() > 0) ? plan.commonStatistics() : null;
+        Vector common = plan.fromQuorum() || plan.strength() > 0 ? plan.commonStatistics() : null;
         Vector statistics = common == null ? at.statistics().copy() : here.copyLike(at.statistics(), common);
         if (common != null) {
             ElasticPull.apply(position, signal.position(), plan.strength());
@@ -150,10 +134,10 @@ public final class AgentRound {
         }
         GradientClip clip = rules.clip();
         Vector gradient = SpareGradient.take(position, objective.blocks());
-        double lossSum = from.lossSum();
-        double gradientNormSum = from.gradientNormSum();
+        double lossSum = 0;
+        double gradientNormSum = 0;
         here.beginSteps();
-        for (int local = first; local < until; local++) {
+        for (int local = 0; local < plan.localSteps(); local++) {
             long step = state.step() + local;
             Vector point = rules.optimiser().gradientPoint(position, velocity);
             SparseGradient found = objective.sparseGradient(step, point, statistics, gradient);
@@ -206,25 +190,25 @@ public final class AgentRound {
         }
         SpareGradient.giveBack(gradient, objective.blocks());
         here.endSteps();
-        return new PartialRound(
-                moments.finish(state.agent(), state.step() + until, position, statistics),
+        return new Stepped(
+                moments.finish(state.agent(), state.step() + plan.localSteps(), position, statistics),
                 lossSum,
                 gradientNormSum,
                 null);
     }
 
-    private static PartialRound diverged(
+    private static Stepped diverged(
             AgentState state, long step, double loss, double gradientNorm, Vector gradient, Objective objective) {
         Divergence first =
                 Objects.requireNonNull(firstNonFinite(step, "training loss", loss, "gradient norm", gradientNorm));
-        return new PartialRound(state, loss, gradientNorm, first.in(NonFiniteBlocks.of(gradient, objective.blocks())));
+        return new Stepped(state, loss, gradientNorm, first.in(NonFiniteBlocks.of(gradient, objective.blocks())));
     }
 
     /** @param start the position before the round, in the objective's memory */
     private static RoundResult conclude(
             AgentState state,
             Vector start,
-            PartialRound done,
+            Stepped done,
             RoundPlan plan,
             CommonSignal signal,
             AgentRules rules,

@@ -10,11 +10,8 @@ import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.CommonSignal;
-import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Place;
 import org.quorumsgd.agent.RoundPlan;
-import org.quorumsgd.agent.Split;
 import org.quorumsgd.ensemble.AgentStaleness;
 import org.quorumsgd.ensemble.Asynchrony;
 import org.quorumsgd.ensemble.DivergedException;
@@ -22,10 +19,8 @@ import org.quorumsgd.ensemble.GemMeasures;
 import org.quorumsgd.ensemble.ReportedModel;
 import org.quorumsgd.ensemble.Reporting;
 import org.quorumsgd.ensemble.RoundRecord;
-import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.measure.CentreOfMass;
 import org.quorumsgd.measure.ImplicitMomentum;
-import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -34,7 +29,7 @@ import org.quorumsgd.vector.Vector;
  * work at once, while the others go on with theirs. What an agent does depends on the centre that it pulled alone, so the order in
  * which works really end changes no bit. A round is p commits, of whichever agents.
  */
-public final class AsynchronousLoop implements TrainingLoop {
+public final class AsynchronousLoop extends ClockedLoop {
     private final AsynchronousEnsemble ensemble;
     private final AgentRules agentRules;
     private final AsynchronousRules rules;
@@ -48,17 +43,16 @@ public final class AsynchronousLoop implements TrainingLoop {
     private final Work[] inHand;
     private final ImplicitMomentum momentum;
 
-    private int rounds;
     private List<AgentReport> reports;
     private Server server;
     private double time;
-    private boolean betweenRounds = true;
     private List<Committed> commits = List.of();
     private final ReportedModel reported;
 
     /** Places the agents; the first centre is their mean. All begin to work. */
     public AsynchronousLoop(
             AsynchronousEnsemble ensemble, AgentRules agentRules, AsynchronousRules rules, int localSteps) {
+        super(localSteps, 0);
         this.ensemble = ensemble;
         this.agentRules = agentRules;
         this.rules = rules;
@@ -86,6 +80,7 @@ public final class AsynchronousLoop implements TrainingLoop {
             AsynchronousRules rules,
             int localSteps,
             AsynchronousState resumed) {
+        super(localSteps, resumed.rounds());
         this.ensemble = ensemble;
         this.agentRules = agentRules;
         this.rules = rules;
@@ -104,7 +99,6 @@ public final class AsynchronousLoop implements TrainingLoop {
         this.steps =
                 each.stream().mapToLong(agent -> agent.work().state().step()).toArray();
         this.inHand = each.stream().map(AgentAtWork::work).toArray(Work[]::new);
-        this.rounds = resumed.rounds();
         this.reported = new ReportedModel(ensemble, rules.reporting(), resumed.average(), reports);
         this.time = resumed.time();
         this.clock = rules.order().resume(ensemble, resumed);
@@ -133,15 +127,13 @@ public final class AsynchronousLoop implements TrainingLoop {
         List<Committed> order = new ArrayList<>(agents);
         List<GemMeasures> energies = new ArrayList<>();
         Server now = server;
-        double lossSum = 0;
-        double gradientNormSum = 0;
         double end = time;
-        betweenRounds = false;
+        beginRound();
         for (int turn = 0; turn < agents; turn++) {
             Clock.Arrival arrival = clock.next();
             int agent = arrival.agent();
             AgentReport report = ensemble.await(agent);
-            DivergedException.refuse(rounds, report);
+            DivergedException.refuse(rounds(), report);
             steps[agent] += localSteps;
             Vector pulled = inHand[agent].state().position();
             Commit commit = new Commit(
@@ -157,37 +149,25 @@ public final class AsynchronousLoop implements TrainingLoop {
             newest.set(agent, report);
             lastStaleness.set(agent, commit.staleness());
             stalenesses.add(new AgentStaleness(agent, commit.staleness()));
-            order.add(new Committed(before.commits(), rounds, agent, commit.staleness(), arrival.time()));
-            lossSum += report.trainLoss();
-            gradientNormSum += report.gradientNorm();
+            order.add(new Committed(before.commits(), rounds(), agent, commit.staleness(), arrival.time()));
+            count(report);
             end = arrival.time();
         }
         if (!Double.isFinite(now.centre().norm())) {
             throw new DivergedException(
-                    "Diverged in round " + (rounds + 1) + ": the parameter server's vector is not finite");
+                    "Diverged in round " + (rounds() + 1) + ": the parameter server's vector is not finite");
         }
         server = now;
         reports = newest;
-        rounds++;
         HeapVector centre = centreOfMass();
-        reported.next(source(now, centre), newest, step());
         commits = List.copyOf(order);
         time = end;
-        betweenRounds = true;
-        return new RoundRecord(
-                rounds - 1,
-                step(),
+        return endRound(
                 learningRates,
-                gains.stream().mapToDouble(Double::doubleValue).average().orElse(0),
                 gains,
-                lossSum / agents,
-                gradientNormSum / agents,
-                Synchronization.of(
-                        newest.stream().map(AgentReport::positionVector).toList(), centre, now.centre()),
-                centre,
-                Double.NaN,
                 newest,
-                List.of(),
+                centre,
+                source(now, centre),
                 new Asynchrony(
                         lastStaleness,
                         stalenesses,
@@ -205,7 +185,7 @@ public final class AsynchronousLoop implements TrainingLoop {
                 beginning.position(),
                 HeapVector.owning(report.velocity()),
                 HeapVector.owning(report.statistics()));
-        RoundPlan plan = new RoundPlan(rounds, localSteps, beginning.strength(), 0, rules.learningRateFactors());
+        RoundPlan plan = new RoundPlan(rounds(), localSteps, beginning.strength(), 0, rules.learningRateFactors());
         inHand[agent] = new Work(agentState, plan, CommonSignal.of(beginning.signal()));
         ensemble.begin(inHand[agent]);
     }
@@ -226,24 +206,8 @@ public final class AsynchronousLoop implements TrainingLoop {
     }
 
     @Override
-    public EvaluationSums evaluate(Split split) {
-        return reported.on(split);
-    }
-
-    @Override
-    public Model reported() {
-        return reported.model();
-    }
-
-    @Override
-    public int rounds() {
-        return rounds;
-    }
-
-    /** The mean over the agents of their local steps. */
-    @Override
-    public long step() {
-        return (long) rounds * localSteps;
+    protected ReportedModel reportedModel() {
+        return reported;
     }
 
     /** W, shape (n,), after the last round. */
@@ -254,9 +218,7 @@ public final class AsynchronousLoop implements TrainingLoop {
 
     @Override
     public AsynchronousState state() {
-        if (!betweenRounds) {
-            throw new IllegalStateException("a round has begun and not ended");
-        }
+        requireBetweenRounds();
         List<AgentAtWork> each = new ArrayList<>(agents);
         for (int agent = 0; agent < agents; agent++) {
             each.add(new AgentAtWork(
@@ -266,7 +228,7 @@ public final class AsynchronousLoop implements TrainingLoop {
                     lastStaleness.get(agent),
                     clock.due(agent)));
         }
-        return new AsynchronousState(rounds, server, reported.average(), each, time);
+        return new AsynchronousState(rounds(), server, reported.average(), each, time);
     }
 
     /** Of the centre's path since the loop began or was resumed. */

@@ -6,11 +6,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
-import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.agent.Model;
-import org.quorumsgd.agent.Split;
 import org.quorumsgd.asynchronous.AsynchronousEnsemble;
 import org.quorumsgd.asynchronous.Clock;
+import org.quorumsgd.asynchronous.ClockedLoop;
 import org.quorumsgd.asynchronous.VirtualClock;
 import org.quorumsgd.ensemble.AgentStaleness;
 import org.quorumsgd.ensemble.Asynchrony;
@@ -18,9 +16,7 @@ import org.quorumsgd.ensemble.DivergedException;
 import org.quorumsgd.ensemble.ReportedModel;
 import org.quorumsgd.ensemble.Reporting;
 import org.quorumsgd.ensemble.RoundRecord;
-import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.measure.CentreOfMass;
-import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -44,7 +40,7 @@ import org.quorumsgd.vector.Vector;
  * <p>The driver keeps the models and applies what arrives; agents compute gradients, up to p at a time. A round is p x period of them,
  * of whichever agents.
  */
-public final class DecentralizedLoop implements TrainingLoop {
+public final class DecentralizedLoop extends ClockedLoop {
     private final AsynchronousEnsemble ensemble;
     private final AgentRules agentRules;
     private final DecentralizedRules rules;
@@ -59,8 +55,6 @@ public final class DecentralizedLoop implements TrainingLoop {
     private final List<Integer> idle;
 
     private long gradients;
-    private int rounds;
-    private boolean betweenRounds = true;
     private HeapVector centre;
     private final ReportedModel reported;
 
@@ -73,6 +67,7 @@ public final class DecentralizedLoop implements TrainingLoop {
      */
     public DecentralizedLoop(
             AsynchronousEnsemble ensemble, AgentRules agentRules, DecentralizedRules rules, int period) {
+        super(period, 0);
         this.ensemble = ensemble;
         this.agentRules = agentRules;
         this.rules = rules;
@@ -97,6 +92,7 @@ public final class DecentralizedLoop implements TrainingLoop {
             DecentralizedRules rules,
             int period,
             DecentralizedState resumed) {
+        super(period, resumed.rounds());
         this.ensemble = ensemble;
         this.agentRules = agentRules;
         this.rules = rules;
@@ -107,7 +103,6 @@ public final class DecentralizedLoop implements TrainingLoop {
         this.network = new Links(rules.topology(), rules.delays(), resumed.network());
         this.replicas = new ArrayList<>();
         this.idle = new ArrayList<>();
-        this.rounds = resumed.rounds();
         List<Clock.Arrival> underWay = new ArrayList<>();
         for (int agent = 0; agent < agents; agent++) {
             DecentralizedState.Peer peer = peers.get(agent);
@@ -147,45 +142,31 @@ public final class DecentralizedLoop implements TrainingLoop {
         List<Double> learningRates = replicas.stream().map(this::learningRate).toList();
         List<AgentStaleness> stalenesses = new ArrayList<>(agents * period);
         long inFlight = 0;
-        double lossSum = 0;
-        double gradientNormSum = 0;
         double time = 0;
-        betweenRounds = false;
+        beginRound();
         while (stalenesses.size() < agents * period) {
             inFlight += inFlight();
             Clock.Arrival end = clock.next();
             AgentReport report = endOfWork(end);
             stalenesses.add(
                     new AgentStaleness(end.agent(), replicas.get(end.agent()).lastStaleness()));
-            lossSum += report.trainLoss();
-            gradientNormSum += report.gradientNorm();
+            count(report);
             time = end.time();
         }
         List<AgentReport> newest = reports();
         HeapVector nextCentre = centreOfMass();
         if (!Double.isFinite(nextCentre.norm())) {
-            throw new DivergedException("Diverged in round " + (rounds + 1) + ": the agents' mean is not finite");
+            throw new DivergedException("Diverged in round " + (rounds() + 1) + ": the agents' mean is not finite");
         }
         centre = nextCentre;
-        rounds++;
-        reported.next(centre, newest, step());
-        betweenRounds = true;
         List<Integer> lastStaleness =
                 replicas.stream().map(Replica::lastStaleness).toList();
-        return new RoundRecord(
-                rounds - 1,
-                step(),
+        return endRound(
                 learningRates,
-                0,
                 Collections.nCopies(agents, 0.0),
-                lossSum / stalenesses.size(),
-                gradientNormSum / stalenesses.size(),
-                Synchronization.of(
-                        newest.stream().map(AgentReport::positionVector).toList(), centre, centre),
-                centre,
-                Double.NaN,
                 newest,
-                List.of(),
+                centre,
+                centre,
                 new Asynchrony(
                         lastStaleness,
                         stalenesses,
@@ -203,7 +184,7 @@ public final class DecentralizedLoop implements TrainingLoop {
     private AgentReport endOfWork(Clock.Arrival end) {
         int agent = end.agent();
         AgentReport report = ensemble.await(agent);
-        DivergedException.refuse(rounds, report);
+        DivergedException.refuse(rounds(), report);
         Replica before = replicas.get(agent);
         Replica replica = before.descend(report, agentRules.optimiser(), learningRate(before), gradients);
         gradients++;
@@ -228,7 +209,7 @@ public final class DecentralizedLoop implements TrainingLoop {
             Replica replica = before.receive(network.collect(agent), agentRules.optimiser(), learningRate(before));
             double norm = replica.position().norm();
             if (!Double.isFinite(norm)) {
-                throw new DivergedException("Diverged in round " + (rounds + 1) + ", agent " + agent + ", step "
+                throw new DivergedException("Diverged in round " + (rounds() + 1) + ", agent " + agent + ", step "
                         + replica.step() + ": parameter norm is " + norm);
             }
             replicas.set(agent, replica);
@@ -238,7 +219,7 @@ public final class DecentralizedLoop implements TrainingLoop {
     }
 
     private void begin(int agent) {
-        ensemble.begin(replicas.get(agent).work(agentRules.optimiser(), rounds));
+        ensemble.begin(replicas.get(agent).work(agentRules.optimiser(), rounds()));
     }
 
     private double learningRate(Replica replica) {
@@ -246,24 +227,8 @@ public final class DecentralizedLoop implements TrainingLoop {
     }
 
     @Override
-    public EvaluationSums evaluate(Split split) {
-        return reported.on(split);
-    }
-
-    @Override
-    public Model reported() {
-        return reported.model();
-    }
-
-    @Override
-    public int rounds() {
-        return rounds;
-    }
-
-    /** The mean over the agents of their local steps. */
-    @Override
-    public long step() {
-        return (long) rounds * period;
+    protected ReportedModel reportedModel() {
+        return reported;
     }
 
     /** xbar, shape (n,), after the last round: agents without a server have no other common signal. */
@@ -274,14 +239,12 @@ public final class DecentralizedLoop implements TrainingLoop {
 
     @Override
     public DecentralizedState state() {
-        if (!betweenRounds) {
-            throw new IllegalStateException("a round has begun and not ended");
-        }
+        requireBetweenRounds();
         List<DecentralizedState.Peer> peers = replicas.stream()
                 .map(replica -> new DecentralizedState.Peer(
                         replica, !idle.contains(replica.agent()), clock.due(replica.agent())))
                 .toList();
-        return new DecentralizedState(rounds, reported.average(), peers, network.state());
+        return new DecentralizedState(rounds(), reported.average(), peers, network.state());
     }
 
     private List<AgentReport> reports() {

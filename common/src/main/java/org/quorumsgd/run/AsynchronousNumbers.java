@@ -28,7 +28,8 @@ public record AsynchronousNumbers(
             double trainLoss,
             double gradientNorm,
             double updateNorm,
-            double seconds) {}
+            double seconds)
+            implements ReportNumbers {}
 
     public AsynchronousNumbers {
         learningRateFactors = List.copyOf(learningRateFactors);

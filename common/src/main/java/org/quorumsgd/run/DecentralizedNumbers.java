@@ -28,7 +28,8 @@ public record DecentralizedNumbers(
             double trainLoss,
             double gradientNorm,
             double updateNorm,
-            double seconds) {
+            double seconds)
+            implements ReportNumbers {
         public Agent {
             contained = List.copyOf(contained);
         }

@@ -1,6 +1,5 @@
 package org.quorumsgd.engine;
 
-import java.io.Serializable;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +29,7 @@ public final class ExecutorObjectives implements RunState.Part {
     }
 
     /** A result, and the seconds of work that it took. */
-    public record Timed<R>(R value, double seconds) implements Serializable {}
+    public record Timed<R>(R value, double seconds) {}
 
     private ExecutorObjectives() {}
 

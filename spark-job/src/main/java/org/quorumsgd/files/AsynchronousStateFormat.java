@@ -20,6 +20,7 @@ import org.quorumsgd.asynchronous.Work;
 import org.quorumsgd.ensemble.Reporting;
 import org.quorumsgd.run.AsynchronousNumbers;
 import org.quorumsgd.run.CheckpointState;
+import org.quorumsgd.run.ReportNumbers;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -31,7 +32,7 @@ import org.quorumsgd.vector.Vector;
 final class AsynchronousStateFormat {
     private static final String CENTRE = "centre.npy";
     private static final String SERVER_VELOCITY = "server-velocity.npy";
-    private static final String AVERAGE = "average.npy";
+    static final String AVERAGE = "average.npy";
     private static final String MOMENTUM = "momentum";
     private static final Place NOWHERE = new Place("", "", "");
 
@@ -114,9 +115,21 @@ final class AsynchronousStateFormat {
                 new AgentState(agent, its.step(), vectors.apply(name(agent, "position")), velocity, statistics);
         RoundPlan plan =
                 new RoundPlan(its.round(), numbers.localSteps(), its.strength(), 0, numbers.learningRateFactors());
-        AgentReport report = new AgentReport(
+        AgentReport report = report(agent, its, vectors.apply(name(agent, "committed")), velocity, statistics);
+        Vector signal = vectors.apply(name(agent, "signal"));
+        return new AgentAtWork(
+                report,
+                new Work(begun, plan, new CommonSignal(signal, HeapVector.zeros(0))),
+                its.commitsAtPull(),
+                its.lastStaleness(),
+                its.due());
+    }
+
+    /** Returns an agent's last report, without the place that it gets when the run continues. */
+    static AgentReport report(int agent, ReportNumbers its, Vector position, Vector velocity, Vector statistics) {
+        return new AgentReport(
                 agent,
-                vectors.apply(name(agent, "committed")).hostValues(),
+                position.hostValues(),
                 velocity.hostValues(),
                 statistics.hostValues(),
                 its.trainLoss(),
@@ -127,13 +140,6 @@ final class AsynchronousStateFormat {
                 NOWHERE,
                 0,
                 0);
-        Vector signal = vectors.apply(name(agent, "signal"));
-        return new AgentAtWork(
-                report,
-                new Work(begun, plan, new CommonSignal(signal, HeapVector.zeros(0))),
-                its.commitsAtPull(),
-                its.lastStaleness(),
-                its.due());
     }
 
     private static void check(CheckpointState state, AsynchronousNumbers numbers) {

@@ -1,6 +1,7 @@
 package org.quorumsgd.files;
 
 import static org.quorumsgd.files.AgentStateFiles.name;
+import static org.quorumsgd.files.AsynchronousStateFormat.AVERAGE;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +15,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorumsgd.agent.AgentReport;
-import org.quorumsgd.agent.Place;
 import org.quorumsgd.decentralized.DecentralizedState;
 import org.quorumsgd.decentralized.Delivery;
 import org.quorumsgd.decentralized.NetworkState;
@@ -23,6 +23,7 @@ import org.quorumsgd.decentralized.Replica;
 import org.quorumsgd.ensemble.Reporting;
 import org.quorumsgd.run.CheckpointState;
 import org.quorumsgd.run.DecentralizedNumbers;
+import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -30,8 +31,6 @@ import org.quorumsgd.vector.Vector;
  * and statistics of its model, and the sum of its gradients since the last broadcast. A parcel has one, on however many links it is.
  */
 final class DecentralizedStateFormat {
-    private static final String AVERAGE = "average.npy";
-    private static final Place NOWHERE = new Place("", "", "");
     private static final Comparator<Parcel> BY_ORIGIN =
             Comparator.comparingInt(Parcel::origin).thenComparingLong(Parcel::number);
 
@@ -132,19 +131,12 @@ final class DecentralizedStateFormat {
 
     private static DecentralizedState.Peer peer(
             int agent, DecentralizedNumbers.Agent its, Function<String, Vector> vectors) {
-        AgentReport report = new AgentReport(
+        AgentReport report = AsynchronousStateFormat.report(
                 agent,
-                vectors.apply(name(agent, "position")).hostValues(),
-                new float[0],
-                vectors.apply(name(agent, "statistics")).hostValues(),
-                its.trainLoss(),
-                its.gradientNorm(),
-                its.updateNorm(),
-                null,
-                its.seconds(),
-                NOWHERE,
-                0,
-                0);
+                its,
+                vectors.apply(name(agent, "position")),
+                HeapVector.zeros(0),
+                vectors.apply(name(agent, "statistics")));
         Replica replica = new Replica(
                 report,
                 vectors.apply(name(agent, "velocity")),

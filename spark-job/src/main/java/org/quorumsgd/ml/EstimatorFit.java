@@ -120,11 +120,8 @@ final class EstimatorFit {
                         + text(Keys.START_FROM).get() + " (expected none, because " + KeyParams.INITIAL_MODEL
                         + " is set)");
             }
-            if (model instanceof QuorumClassificationModel classifier) {
-                return classifier.run();
-            }
-            if (model instanceof QuorumRegressionModel regressor) {
-                return regressor.run();
+            if (model instanceof QuorumModel fitted) {
+                return fitted.run();
             }
             throw InvalidInputException.of(
                     "Invalid " + KeyParams.INITIAL_MODEL + ": " + model + " (expected a model that Quorum has fitted)");

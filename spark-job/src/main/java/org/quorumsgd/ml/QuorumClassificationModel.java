@@ -2,7 +2,6 @@ package org.quorumsgd.ml;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.ml.classification.ProbabilisticClassificationModel;
 import org.apache.spark.ml.linalg.DenseVector;
@@ -11,8 +10,6 @@ import org.apache.spark.ml.linalg.Vectors;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.ml.util.MLReader;
-import org.apache.spark.ml.util.MLWritable;
-import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.StructField;
@@ -20,15 +17,13 @@ import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.run.EvaluationReport;
-import org.quorumsgd.run.Summary;
 import org.quorumsgd.score.OutputColumns;
 import org.quorumsgd.task.Classification;
 
 /** A classifier that {@link QuorumClassifier} has trained. Predictions are labels as they were in training, with numbers as doubles. Raw
  * predictions are logarithms of probabilities. */
 public final class QuorumClassificationModel extends ProbabilisticClassificationModel<Vector, QuorumClassificationModel>
-        implements MLWritable {
+        implements QuorumModel {
     private static final long serialVersionUID = 1L;
 
     private @Nullable String uid; // no initializer: Spark's constructors ask for it before this class's fields are made
@@ -67,7 +62,8 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
         return Description.addedTo(this, super.params());
     }
 
-    TrainedRun run() {
+    @Override
+    public TrainedRun run() {
         return run;
     }
 
@@ -85,36 +81,6 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
     public QuorumClassificationModel setPredContribTop(int count) {
         KeyParams.set(this, ContributionParams.TOP, count);
         return this;
-    }
-
-    /** Returns the names that the feature columns had in training. */
-    public List<String> featureNames() {
-        return run.featureNames();
-    }
-
-    /** Returns how each column is treated, such as {@code number and category} for a code. */
-    public Map<String, String> columnKinds() {
-        return run.columnKinds();
-    }
-
-    /** Returns the metrics, curves and feature importance on the held-out rows; nothing if the fit had none. */
-    public Optional<EvaluationReport> evaluation() {
-        return run.evaluation();
-    }
-
-    /** Returns the final losses and the hash of the parameters. */
-    public Summary summary() {
-        return run.summary();
-    }
-
-    /** Returns the text of the run's {@code summary.json}. */
-    public String summaryJson() {
-        return run.summaryJson();
-    }
-
-    /** Returns the training history, with one row per logged round. */
-    public Dataset<Row> rounds() {
-        return run.rounds();
     }
 
     /**
@@ -261,11 +227,6 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
         return copyValues(new QuorumClassificationModel(uid(), run), extra).setParent(parent());
     }
 
-    @Override
-    public MLWriter write() {
-        return TrainedRunIo.writer(this, run);
-    }
-
     /** Returns a reader of saved models and of the directories of finished runs. */
     public static MLReader<QuorumClassificationModel> read() {
         return new TrainedRunIo.Reader<>(QuorumClassificationModel.class, QuorumClassificationModel::new);
@@ -273,10 +234,5 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
 
     public static QuorumClassificationModel load(String path) {
         return read().load(path);
-    }
-
-    /** Returns the content of {@code serving.onnx}, if the run has one. It needs no Spark session. */
-    public Optional<byte[]> servingOnnx() {
-        return Optional.ofNullable(run.files().get("serving.onnx"));
     }
 }

@@ -5,11 +5,8 @@ import org.apache.spark.ml.classification.ProbabilisticClassifier;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
-import org.apache.spark.ml.param.shared.HasWeightCol;
 import org.apache.spark.ml.util.DefaultParamsReader;
-import org.apache.spark.ml.util.DefaultParamsWritable;
 import org.apache.spark.ml.util.MLReader;
-import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * controls training is a parameter under its own name. The same rows, keys and seed give the same model as {@code quorum train}.
  */
 public final class QuorumClassifier extends ProbabilisticClassifier<Vector, QuorumClassifier, QuorumClassificationModel>
-        implements DefaultParamsWritable, HasWeightCol {
+        implements QuorumEstimator {
     private static final long serialVersionUID = 1L;
 
     // No initializers: Spark's constructors ask for both before this class's own fields are made.
@@ -61,15 +58,6 @@ public final class QuorumClassifier extends ProbabilisticClassifier<Vector, Quor
         return all;
     }
 
-    @Override
-    public Param<String> weightCol() {
-        return KeyParams.weightCol(this);
-    }
-
-    /** Scala's traits initialize their fields through such a method; Java classes have no use for it. */
-    @Override
-    public void org$apache$spark$ml$param$shared$HasWeightCol$_setter_$weightCol_$eq(Param<String> param) {}
-
     /** Sets several feature columns instead of {@code featuresCol}. In a name, {@code *} matches any letters and {@code !} excludes. */
     public QuorumClassifier setFeaturesCols(String... names) {
         clear(featuresCol());
@@ -95,11 +83,6 @@ public final class QuorumClassifier extends ProbabilisticClassifier<Vector, Quor
     public QuorumClassifier option(String key, Object value) {
         KeyParams.set(this, key, value);
         return this;
-    }
-
-    /** Returns the parameter of a key, for a {@code ParamGridBuilder}. */
-    public Param<?> key(String name) {
-        return getParam(name);
     }
 
     @Override
@@ -133,11 +116,6 @@ public final class QuorumClassifier extends ProbabilisticClassifier<Vector, Quor
     @Override
     public QuorumClassifier copy(ParamMap extra) {
         return defaultCopy(extra);
-    }
-
-    @Override
-    public MLWriter write() {
-        return KeyParams.writer(this);
     }
 
     /** Reads what {@link #write} has written. */

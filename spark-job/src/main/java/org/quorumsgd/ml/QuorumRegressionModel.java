@@ -1,16 +1,12 @@
 package org.quorumsgd.ml;
 
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.apache.spark.ml.attribute.NumericAttribute;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.ml.regression.RegressionModel;
 import org.apache.spark.ml.util.MLReader;
-import org.apache.spark.ml.util.MLWritable;
-import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.StructField;
@@ -18,14 +14,12 @@ import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.model.ModelInput;
-import org.quorumsgd.run.EvaluationReport;
-import org.quorumsgd.run.Summary;
 import org.quorumsgd.score.OutputColumns;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.values.ColumnType;
 
 /** A regression model that {@link QuorumRegressor} has trained. */
-public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumRegressionModel> implements MLWritable {
+public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumRegressionModel> implements QuorumModel {
     private static final long serialVersionUID = 1L;
 
     private @Nullable String uid; // no initializer: Spark's constructors ask for it before this class's fields are made
@@ -62,7 +56,8 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
         return Description.addedTo(this, super.params());
     }
 
-    TrainedRun run() {
+    @Override
+    public TrainedRun run() {
         return run;
     }
 
@@ -80,36 +75,6 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
     public QuorumRegressionModel setPredContribTop(int count) {
         KeyParams.set(this, ContributionParams.TOP, count);
         return this;
-    }
-
-    /** Returns the names that the feature columns had in training. */
-    public List<String> featureNames() {
-        return run.featureNames();
-    }
-
-    /** Returns how each column is treated, such as {@code number and category} for a code. */
-    public Map<String, String> columnKinds() {
-        return run.columnKinds();
-    }
-
-    /** Returns the metrics, curves and feature importance on the held-out rows; nothing if the fit had none. */
-    public Optional<EvaluationReport> evaluation() {
-        return run.evaluation();
-    }
-
-    /** Returns the final losses and the hash of the parameters. */
-    public Summary summary() {
-        return run.summary();
-    }
-
-    /** Returns the text of the run's {@code summary.json}. */
-    public String summaryJson() {
-        return run.summaryJson();
-    }
-
-    /** Returns the training history, with one row per logged round. */
-    public Dataset<Row> rounds() {
-        return run.rounds();
     }
 
     @Override
@@ -168,11 +133,6 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
         return copyValues(new QuorumRegressionModel(uid(), run), extra).setParent(parent());
     }
 
-    @Override
-    public MLWriter write() {
-        return TrainedRunIo.writer(this, run);
-    }
-
     /** Returns a reader of saved models and of the directories of finished runs. */
     public static MLReader<QuorumRegressionModel> read() {
         return new TrainedRunIo.Reader<>(QuorumRegressionModel.class, QuorumRegressionModel::new);
@@ -180,10 +140,5 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
 
     public static QuorumRegressionModel load(String path) {
         return read().load(path);
-    }
-
-    /** Returns the content of {@code serving.onnx}, if the run has one. It needs no Spark session. */
-    public Optional<byte[]> servingOnnx() {
-        return Optional.ofNullable(run.files().get("serving.onnx"));
     }
 }

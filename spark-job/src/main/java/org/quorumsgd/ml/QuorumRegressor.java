@@ -6,12 +6,9 @@ import java.util.stream.DoubleStream;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
-import org.apache.spark.ml.param.shared.HasWeightCol;
 import org.apache.spark.ml.regression.Regressor;
 import org.apache.spark.ml.util.DefaultParamsReader;
-import org.apache.spark.ml.util.DefaultParamsWritable;
 import org.apache.spark.ml.util.MLReader;
-import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
@@ -34,7 +31,7 @@ import org.quorumsgd.task.Squared;
  * controls training is a parameter under its own name. The same rows, keys and seed give the same model as {@code quorum train}.
  */
 public final class QuorumRegressor extends Regressor<Vector, QuorumRegressor, QuorumRegressionModel>
-        implements DefaultParamsWritable, HasWeightCol {
+        implements QuorumEstimator {
     private static final long serialVersionUID = 1L;
 
     // No initializers: Spark's constructors ask for both before this class's own fields are made.
@@ -69,15 +66,6 @@ public final class QuorumRegressor extends Regressor<Vector, QuorumRegressor, Qu
         }
         return all;
     }
-
-    @Override
-    public Param<String> weightCol() {
-        return KeyParams.weightCol(this);
-    }
-
-    /** Scala's traits initialize their fields through such a method; Java classes have no use for it. */
-    @Override
-    public void org$apache$spark$ml$param$shared$HasWeightCol$_setter_$weightCol_$eq(Param<String> param) {}
 
     /** Sets several feature columns instead of {@code featuresCol}. In a name, {@code *} matches any letters and {@code !} excludes. */
     public QuorumRegressor setFeaturesCols(String... names) {
@@ -122,11 +110,6 @@ public final class QuorumRegressor extends Regressor<Vector, QuorumRegressor, Qu
         return this;
     }
 
-    /** Returns the parameter of a key, for a {@code ParamGridBuilder}. */
-    public Param<?> key(String name) {
-        return getParam(name);
-    }
-
     @Override
     public StructType transformSchema(StructType schema) {
         List<Label> labels = FitColumns.of(this, schema).labels().stream()
@@ -163,11 +146,6 @@ public final class QuorumRegressor extends Regressor<Vector, QuorumRegressor, Qu
     @Override
     public QuorumRegressor copy(ParamMap extra) {
         return defaultCopy(extra);
-    }
-
-    @Override
-    public MLWriter write() {
-        return KeyParams.writer(this);
     }
 
     /** Reads what {@link #write} has written. */

@@ -7,9 +7,7 @@ import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.scheduler.SparkListenerEvent;
-import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Keys;
 import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.engine.ComputeThreads;
 import org.quorumsgd.engine.Decommissioning;
@@ -84,11 +82,7 @@ record DriverHome(JavaSparkContext context, String scratch) implements Home {
 
     private boolean lacksSlots(Experiment experiment) {
         return ShardedEnsemble.wouldShareSlots(
-                context,
-                experiment.agents(),
-                ShardedEnsembles.heap(context, experiment),
-                Math.toIntExact(experiment.workload().parameters()),
-                experiment.configuration().value(Keys.MODEL_BACKEND) == Backend.JAVA);
+                context, experiment.agents(), ShardedEnsembles.heap(context, experiment));
     }
 
     @Override

@@ -4,9 +4,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.resources.ClusterSize;
 
 /** Ends the wait of jobs that have been too long without any executor. Spark itself would wait for ever. */
@@ -45,16 +43,6 @@ final class ExecutorTimeout implements AutoCloseable {
         this.limitSeconds = limitSeconds;
         if (limitSeconds > 0 && !context.isLocal()) {
             clock.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
-        }
-    }
-
-    /** Returns the stated limit, or 0. */
-    static long seconds(SparkConf conf) {
-        try {
-            return conf.getTimeAsSeconds(KEY, "0");
-        } catch (IllegalArgumentException e) {
-            throw InvalidInputException.of(
-                    "Invalid " + KEY + ": " + conf.get(KEY) + " (expected a time such as 15min)");
         }
     }
 

@@ -30,6 +30,7 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.engine.Cancellation;
+import org.quorumsgd.engine.ExecutorWait;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.engine.StandInJob;
 import org.quorumsgd.engine.UnlimitedResults;
@@ -124,7 +125,7 @@ public final class GuestTraining {
             }
         });
         String limit = caller.conf().get(SparkApplication.EXECUTOR_TIMEOUT, "0");
-        long seconds = ExecutorTimeout.seconds(new SparkConf(false).set(SparkApplication.EXECUTOR_TIMEOUT, limit));
+        long seconds = ExecutorWait.seconds(new SparkConf(false).set(SparkApplication.EXECUTOR_TIMEOUT, limit));
         try (ExecutorTimeout timeout = new ExecutorTimeout(caller.sparkContext(), seconds, limit, training::timeOut);
                 TrackedShuffles shuffles = new TrackedShuffles(caller.sparkContext(), training.tag);
                 Listening stages = new Listening(caller.sparkContext(), shuffles);

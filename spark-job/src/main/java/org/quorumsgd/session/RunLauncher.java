@@ -3,12 +3,9 @@ package org.quorumsgd.session;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
@@ -41,7 +38,6 @@ import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.RecordedData;
 import org.quorumsgd.preflight.NeededExecutors;
-import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.NightlyFiles;
@@ -62,7 +58,6 @@ import org.slf4j.LoggerFactory;
  */
 public record RunLauncher(JavaSparkContext context, Interruption interruption, RunConsole console, String scratch) {
     private static final Logger LOG = LoggerFactory.getLogger(RunLauncher.class);
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
     private static final String MAIN_CLASS = "org.quorumsgd.cli.Quorum";
 
     /**
@@ -295,26 +290,8 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         }
         NeededExecutors needed = NeededExecutors.of(run.experiment(), run.placement(), run.output(), context.sc());
         try (ExecutorRequest request = new ExecutorRequest(context.sc(), needed.wanted())) {
-            awaitExecutors(needed.fewest());
+            ExecutorRoom.awaitMemory(context, needed.fewest(), interruption, console);
             return inDriver(run, start);
-        }
-    }
-
-    /** The need is an estimate, so after a while the run tries with fewer. Spark itself waits for the first executor. */
-    private void awaitExecutors(int fewest) {
-        BooleanSupplier tooFew =
-                () -> Math.max(1, ClusterSize.running(context.sc()).size()) < fewest;
-        if (tooFew.getAsBoolean()) {
-            console.note("Waiting up to " + LONGEST_WAIT.toMinutes() + " minutes for " + fewest
-                    + " executors, because the agents do not fit into the memory of fewer");
-            context.parallelize(List.of(0), 1).count(); // dynamic allocation begins with the first job
-        }
-        long begin = System.nanoTime();
-        while (tooFew.getAsBoolean()
-                && !interruption.requested()
-                && !Thread.currentThread().isInterrupted()
-                && System.nanoTime() - begin < LONGEST_WAIT.toNanos()) {
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
     }
 

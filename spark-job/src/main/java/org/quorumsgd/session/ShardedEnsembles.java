@@ -24,7 +24,8 @@ record ShardedEnsembles(JavaSparkContext context, JobLabels labels, Experiment e
     public Ensemble together(Problem problem, AgentRules rules, Coupled coupled) {
         Optional<WorkerNeeds> needs = experiment.workload().workers();
         if (needs.isPresent() && needs.get().isLimitedByGpus(context.getConf())) {
-            GpuRoom.await(context, experiment.agents(), needs.get().agentsOnGpus(context.getConf()), residents);
+            ExecutorRoom.awaitGpus(
+                    context, experiment.agents(), needs.get().agentsOnGpus(context.getConf()), residents);
         }
         AgentHeap heap = heap(context, experiment);
         return new ShardedEnsemble(

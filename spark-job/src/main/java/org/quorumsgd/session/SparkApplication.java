@@ -15,6 +15,7 @@ import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.OutputPlace;
+import org.quorumsgd.engine.ExecutorWait;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.files.WriterLock;
 import org.quorumsgd.plan.PlannedRun;
@@ -33,8 +34,8 @@ public final class SparkApplication implements AutoCloseable {
         ExitCode run(RunLauncher launcher) throws IOException, E;
     }
 
-    /** The setting of Spark that limits how long jobs wait without any executor. */
-    public static final String EXECUTOR_TIMEOUT = "spark.quorum.executors.timeout";
+    /** The setting of Spark that limits every wait for executors. */
+    public static final String EXECUTOR_TIMEOUT = ExecutorWait.TIMEOUT;
 
     private final String id;
     private final org.apache.hadoop.conf.Configuration hadoop;
@@ -146,7 +147,7 @@ public final class SparkApplication implements AutoCloseable {
                 conf.setIfMissing("spark.ui.enabled", "false");
             }
             SparkDefaults.shareVectors(conf);
-            long limit = ExecutorTimeout.seconds(conf);
+            long limit = ExecutorWait.seconds(conf);
             context = RunLauncher.openContext(id, logs, conf);
             timeout = new ExecutorTimeout(context.sc(), limit);
         }

@@ -3,14 +3,14 @@ package org.quorumsgd.sharding;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.quorumsgd.engine.ExecutorWait;
 
 /** What a sharded run keeps across its restarts: where its agents live, and their workers and rows there. Closing it frees those. */
 public final class Residents implements AutoCloseable {
     private static final double LONGEST_WAIT_SECONDS = 120;
-    private static final Duration POLL = Duration.ofMillis(50);
 
     private final boolean mayRestart;
     private final BooleanSupplier isStopped;
@@ -75,13 +75,13 @@ public final class Residents implements AutoCloseable {
     }
 
     /** Waits for the replacements of lost executors for the time of one round, which is what each round would lose without them. */
-    void awaitSlots(IntSupplier present) {
-        long begin = System.nanoTime();
-        while (present.getAsInt() < slots
-                && (System.nanoTime() - begin) * 1e-9 < Math.min(roundSeconds, LONGEST_WAIT_SECONDS)
-                && !isStopped()
-                && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(POLL.toNanos());
+    void awaitSlots(JavaSparkContext context, IntSupplier present) {
+        if (present.getAsInt() < slots) {
+            ExecutorWait wait = new ExecutorWait(context, isStopped);
+            Duration round = Duration.ofMillis(Math.round(1e3 * Math.min(roundSeconds, LONGEST_WAIT_SECONDS)));
+            wait.until(
+                    () -> present.getAsInt() >= slots,
+                    wait.timeout().filter(stated -> stated.compareTo(round) < 0).orElse(round));
         }
     }
 

@@ -60,7 +60,7 @@ final class ShardTasks {
         this.agents = agents;
         this.heap = heap;
         this.placement = Placement.ofStandingTasks(context, agents, residents.homes());
-        residents.awaitSlots(placement::slots);
+        residents.awaitSlots(context, placement::slots);
         boolean arePinned = !mayRepeatElsewhere(context.sc().conf())
                 && (heap.usesFiles() || context.sc().executorAllocationManager().isEmpty());
         this.newTasks = () -> new StandingTasks(
@@ -100,7 +100,7 @@ final class ShardTasks {
     /** The same by the deadline of a round. */
     <T, R> List<Done<R>> round(int round, List<T> inputs, SharedSlots.Round<T, R> work) {
         List<Placement.Team> teams = teams();
-        Set<String> crowded = crowded(teams);
+        Set<String> crowded = SharedSlots.crowded(teams, heap, heapBytes(context));
         Here here = here(teams);
         StandingTasks.Call<Done<R>> call = tasks.submit(
                 teams,
@@ -113,16 +113,6 @@ final class ShardTasks {
         residents.completed(teams.size(), (System.nanoTime() - begin) * 1e-9);
         watch.nobodyIsLate();
         return call.answers();
-    }
-
-    /** Returns the {@link HeadStart#helpers} for the next round. */
-    Map<Integer, Placement.Team> helpers(int parameters) {
-        List<Placement.Team> teams = teams();
-        return HeadStart.fits(parameters, heapBytes(context)) ? HeadStart.helpers(teams, crowded(teams)) : Map.of();
-    }
-
-    private Set<String> crowded(List<Placement.Team> teams) {
-        return SharedSlots.crowded(teams, heap, heapBytes(context));
     }
 
     static double heapBytes(JavaSparkContext context) {

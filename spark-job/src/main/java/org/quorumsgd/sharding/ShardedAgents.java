@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.spark.SparkEnv;
-import org.apache.spark.TaskContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
@@ -17,9 +16,7 @@ import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.CommonSignal;
 import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.agent.ModelQuestion;
-import org.quorumsgd.agent.PartialRound;
 import org.quorumsgd.agent.Problem;
-import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.coupling.Coupled;
@@ -53,7 +50,6 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
      * @param renewed for each of these, its length if it lies in the task's group now, {@link #AS_IT_WAS}, or 0 if no group has it
      * @param resident which of the renewed ones are a {@link ResidentVector}
      * @param patched see {@link SlicePatches}; may be empty if there are none
-     * @param divisible whether its rounds are known to allow a {@link HeadStart}
      * @param held whether it is a {@link HeldAgent} now, of which a group has only the known position
      */
     @SuppressWarnings("ArrayRecordComponent") // no one compares them
@@ -63,7 +59,6 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
             List<Integer> renewed,
             List<Integer> resident,
             boolean[] patched,
-            boolean divisible,
             boolean held)
             implements Serializable {}
 
@@ -90,7 +85,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         // Initial values on the driver belong to no group of this run.
         try (FileVector fetched = state.position() instanceof ShardedVector remote ? remote.inFile() : null) {
             AgentState here = fetched == null ? state : resolved(state, fetched);
-            return leave(new Computed(RoundResult.ofStart(here), false, false), Double.NaN, groups, new boolean[0]);
+            return leave(new Timed<>(RoundResult.ofStart(here), Double.NaN), false, groups, new boolean[0]);
         }
     }
 
@@ -99,7 +94,6 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
      *
      * @param groups those of the new states
      * @param messages the group of compressed messages or patches
-     * @param headStarts the group of those
      * @param holds whether the agents are held after it
      */
     record Round(
@@ -108,15 +102,10 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
             @Nullable QuorumChanges changes,
             List<Integer> groups,
             int messages,
-            int headStarts,
             boolean holds)
             implements Serializable {}
 
-    /** @param headStart one that the agent gives or takes */
-    record Assignment(
-            AgentState stored, boolean held, @Nullable HeadStart headStart) implements Serializable {}
-
-    private record Computed(RoundResult result, boolean inHostMemory, boolean held) {}
+    record Assignment(AgentState stored, boolean held) implements Serializable {}
 
     /** @param turn how long the agent keeps a compute thread */
     Left round(Assignment assignment, Round round, Turn turn) {
@@ -141,52 +130,27 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         if (assignment.held || round.holds || problem.value().movesAgents()) {
             return conclude(stored, advanceHeld(assignment, round, received, turn), round, received);
         }
-        HeadStart headStart = assignment.headStart;
-        Timed<PartialRound> begun = null;
-        if (headStart != null && headStart.helper() == stored.agent()) {
-            headStart.give(round.headStarts, () -> firstHalf(headStart.waiting(), round.plan, received));
-        } else if (headStart != null) {
-            begun = headStart.take(round.headStarts);
-        }
-        return advance(stored, begun, round, received, turn);
+        return advance(stored, round, received, turn);
     }
 
-    private Timed<PartialRound> firstHalf(AgentState stored, RoundPlan plan, CommonSignal received) {
-        ExecutorObjectives.forgetTheMoved(runId, stored.agent(), plan.round());
-        AgentState state = fetch(stored, new float[stored.position().length()]);
-        return ExecutorObjectives.timed(
-                runId,
-                stored.agent(),
-                problem.value(),
-                Turn.ROUND,
-                objective -> AgentRound.begin(state, plan.localSteps() / 2, plan, received, rules, objective));
-    }
-
-    private Left advance(
-            AgentState stored, @Nullable Timed<PartialRound> begun, Round round, CommonSignal received, Turn turn) {
+    private Left advance(AgentState stored, Round round, CommonSignal received, Turn turn) {
         int agent = stored.agent();
         RoundPlan plan = round.plan;
         ExecutorObjectives.forgetTheMoved(runId, agent, plan.round());
         float[] position = SpareArrays.FLOATS.take(stored.position().length());
         AgentState state = fetch(stored, position);
-        Timed<Computed> done = ExecutorObjectives.timed(
+        Timed<RoundResult> done = ExecutorObjectives.timed(
                 runId,
                 agent,
                 problem.value(),
                 plan.localSteps() > 1 ? turn : Turn.GRADIENT,
-                objective -> new Computed(
-                        begun == null
-                                ? AgentRound.run(state, plan, received, rules, objective)
-                                : AgentRound.finish(state, begun.value(), plan, received, rules, objective),
-                        objective.residence() == Residence.HOST,
-                        false));
-        double seconds = done.seconds() + (begun == null ? 0 : begun.seconds());
-        Left left = conclude(stored, new Timed<>(done.value(), seconds), round, received);
+                objective -> AgentRound.run(state, plan, received, rules, objective));
+        Left left = conclude(stored, done, round, received);
         SpareArrays.FLOATS.giveBack(position);
         return left;
     }
 
-    private Timed<Computed> advanceHeld(Assignment assignment, Round round, CommonSignal received, Turn turn) {
+    private Timed<RoundResult> advanceHeld(Assignment assignment, Round round, CommonSignal received, Turn turn) {
         AgentState stored = assignment.stored;
         ExecutorObjectives.forgetTheMoved(runId, stored.agent(), round.plan.round(), 1);
         AgentState from = assignment.held
@@ -206,7 +170,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
                     result.divergence(),
                     result.deviceBytes());
         }
-        return new Timed<>(new Computed(result, false, round.holds), done.seconds());
+        return new Timed<>(result, done.seconds());
     }
 
     /** @param isHeld whether a failure of the worker takes the agent's only state with it */
@@ -222,9 +186,9 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         }
     }
 
-    private Left conclude(AgentState stored, Timed<Computed> done, Round round, CommonSignal received) {
+    private Left conclude(AgentState stored, Timed<RoundResult> done, Round round, CommonSignal received) {
         int agent = stored.agent();
-        RoundResult result = done.value().result;
+        RoundResult result = done.value();
         ShardedMessages.leave(round.messages, agent, stored.position().length(), result.message());
         boolean[] patched = round.plan.fromQuorum() && rules.compression().isNone() && result.divergence() == null
                 ? SlicePatches.leave(
@@ -233,7 +197,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
                         received.position(),
                         result.state().knownPosition())
                 : new boolean[0];
-        Left left = leave(done.value(), done.seconds(), round.groups, patched);
+        Left left = leave(done, round.holds, round.groups, patched);
         removeReplaced(stored, left);
         return left;
     }
@@ -283,13 +247,13 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
                         runId, problem.value(), hasMoved ? resolved(state, state.position()) : state, question);
     }
 
-    private Left leave(Computed computed, double seconds, List<Integer> groups, boolean[] patched) {
-        RoundResult result = computed.result;
+    private Left leave(Timed<RoundResult> done, boolean held, List<Integer> groups, boolean[] patched) {
+        RoundResult result = done.value();
         AgentState state = result.state();
         List<Integer> renewed = new ArrayList<>();
         List<Integer> resident = new ArrayList<>();
         for (Vector own : vectors(state)) {
-            Vector vector = !computed.held || own instanceof ShardedVector
+            Vector vector = !held || own instanceof ShardedVector
                     ? own
                     : renewed.isEmpty() ? state.knownPosition() : HeapVector.zeros(0);
             boolean isNew = vector.length() > 0 && !(vector instanceof ShardedVector);
@@ -302,14 +266,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
             }
             renewed.add(vector instanceof ShardedVector ? AS_IT_WAS : vector.length());
         }
-        AgentReport report = AgentReport.withoutPosition(result, seconds, PlacedResult.here(problem.value()));
-        return new Left(
-                report,
-                state.step(),
-                renewed,
-                resident,
-                patched,
-                computed.inHostMemory && TaskContext.get().resourcesJMap().isEmpty(),
-                computed.held);
+        AgentReport report = AgentReport.withoutPosition(result, done.seconds(), PlacedResult.here(problem.value()));
+        return new Left(report, state.step(), renewed, resident, patched, held);
     }
 }

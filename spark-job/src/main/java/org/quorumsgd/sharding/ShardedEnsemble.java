@@ -2,9 +2,7 @@ package org.quorumsgd.sharding;
 
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
@@ -83,14 +81,8 @@ public final class ShardedEnsemble implements Ensemble {
     }
 
     /** Returns whether slots are missing now, and sharded agents would share the others instead of computing in two waves. */
-    public static boolean wouldShareSlots(
-            JavaSparkContext context, int agents, AgentHeap heap, int parameters, boolean inHostMemory) {
-        double heapBytes = ShardTasks.heapBytes(context);
-        return SharedSlots.shortenRound(
-                Placement.preview(context, agents),
-                heap,
-                heapBytes,
-                inHostMemory && HeadStart.fits(parameters, heapBytes));
+    public static boolean wouldShareSlots(JavaSparkContext context, int agents, AgentHeap heap) {
+        return SharedSlots.shortenRound(Placement.preview(context, agents), heap, ShardTasks.heapBytes(context));
     }
 
     @Override
@@ -111,19 +103,11 @@ public final class ShardedEnsemble implements Ensemble {
         int messages = store.newGroups(1).get(0);
         boolean held = isHeld();
         boolean holds = (isWorthHolding || plan.delay() > 0) && coupled == Coupled.POSITION && workers.isSettled();
-        Map<Integer, HeadStart> headStarts = held || holds || plan.delay() > 0 ? Map.of() : headStarts(plan);
-        ShardedAgents.Round round = new ShardedAgents.Round(
-                plan,
-                signal,
-                changes,
-                groups,
-                messages,
-                headStarts.isEmpty() ? 0 : store.newGroups(1).get(0),
-                holds);
+        ShardedAgents.Round round = new ShardedAgents.Round(plan, signal, changes, groups, messages, holds);
         List<ShardTasks.Done<ShardedAgents.Left>> done = workers.round(
                 plan.round(),
                 states.stream()
-                        .map(state -> new ShardedAgents.Assignment(state, held, headStarts.get(state.agent())))
+                        .map(state -> new ShardedAgents.Assignment(state, held))
                         .toList(),
                 (assignment, turn) -> sent.round(assignment, round, turn));
         Compression compression = agents.rules().compression();
@@ -153,30 +137,6 @@ public final class ShardedEnsemble implements Ensemble {
 
     private boolean isHeld() {
         return last.get(0).answer().held();
-    }
-
-    /** Returns the head start that each agent gives or takes. */
-    private Map<Integer, HeadStart> headStarts(RoundPlan plan) {
-        Map<Integer, HeadStart> headStarts = new HashMap<>();
-        if (plan.localSteps() > 1 && last.get(0).answer().divisible() && HeadStart.pays(seconds(0), dimension)) {
-            workers.helpers(dimension).forEach((waiting, team) -> {
-                int helper = team.agents().get(0);
-                HeadStart headStart = new HeadStart(
-                        states.get(waiting), helper, last.get(helper).holder());
-                boolean stays = team.executor().isEmpty()
-                        || team.executor().equals(headStart.holder().executor());
-                boolean keepsUp = seconds(helper) < 2 * Math.max(seconds(0), seconds(waiting));
-                if (stays && keepsUp) {
-                    headStarts.put(waiting, headStart);
-                    headStarts.put(helper, headStart);
-                }
-            });
-        }
-        return headStarts;
-    }
-
-    private double seconds(int agent) {
-        return last.get(agent).answer().report().seconds();
     }
 
     /** The quorum variable can have changed little only if the agents have. Their patches keep its earlier value in the store. */

@@ -48,12 +48,11 @@ record SharedSlots<T, R>(Set<String> executors, Round<T, R> round) implements Or
         return crowded;
     }
 
-    /** Returns whether some agents lack a slot of their own, and all of these can share one or get a {@link HeadStart}. */
-    static boolean shortenRound(List<Placement.Team> teams, AgentHeap agent, double heapBytes, boolean mayHelp) {
+    /** Returns whether some agents lack a slot of their own, and all of these can share one. */
+    static boolean shortenRound(List<Placement.Team> teams, AgentHeap agent, double heapBytes) {
         Set<String> crowded = crowded(teams, agent, heapBytes);
-        return teams.stream().allMatch(team -> team.agents().size() == 1 || crowded.contains(team.executor()))
-                ? !crowded.isEmpty()
-                : mayHelp && !HeadStart.helpers(teams, crowded).isEmpty();
+        return !crowded.isEmpty()
+                && teams.stream().allMatch(team -> team.agents().size() == 1 || crowded.contains(team.executor()));
     }
 
     @Override

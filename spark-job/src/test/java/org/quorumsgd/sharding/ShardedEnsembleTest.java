@@ -283,51 +283,6 @@ final class ShardedEnsembleTest {
         }
     }
 
-    /** Agents 0 and 2 share a slot. Either the first waits until the help is there, or the helper waits until it is too late. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aWaitingAgentGetsAHeadStartOrDoesWithoutIt(boolean inTime) throws InterruptedException {
-        Problem plain = UsedRows.problem(1000);
-        QuorumRules rules = UsedRows.DILOCO;
-        STEPS.clear();
-        QuorumLoop oracle =
-                new QuorumLoop(new LocalEnsemble(plain, 3, UsedRows.ADAM, rules.coupled()), UsedRows.ADAM, rules, 4);
-        try (Ensemble sharded = sharded(inLockstep(plain, inTime), 3, UsedRows.ADAM, rules, AgentHeap.ALL)) {
-            QuorumLoop loop = new QuorumLoop(sharded, UsedRows.ADAM, rules, 4);
-            for (int round = 0; round < 3; round++) {
-                assertThat(loop.advance())
-                        .usingRecursiveComparison()
-                        .comparingOnlyFields("trainLoss", "gradientNorm", "updateCosine")
-                        .isEqualTo(oracle.advance());
-                assertThat(loop.quorum().sameBits(oracle.quorum())).isTrue();
-            }
-        }
-        assertThat(STEPS).containsEntry("2:5", inTime ? 1 : 2).containsEntry("2:6", 1);
-        awaitSlices(0);
-    }
-
-    private static Problem inLockstep(Problem plain, boolean inTime) {
-        return new WatchedProblem(plain, (objective, agent) -> new ForwardingObjective(objective) {
-            @Override
-            public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
-                String name = agent + ":" + step;
-                boolean isFirst = STEPS.merge(name, 1, Integer::sum) == 1;
-                if (name.equals("0:0")) {
-                    pause(() -> false, 100);
-                } else if (name.equals("0:4")) {
-                    assertThat(pause(() -> STEPS.containsKey(inTime ? "1:4" : "2:4"), 30_000))
-                            .isTrue();
-                } else if (name.equals("2:4") && isFirst && !inTime) {
-                    assertThat(pause(() -> STEPS.containsKey("2:7"), 30_000)).isTrue();
-                }
-                if (name.equals("0:7")) {
-                    assertThat(STEPS).containsKey("2:4").doesNotContainKey("2:6");
-                }
-                return super.gradient(step, parameters, statistics, gradient);
-            }
-        });
-    }
-
     private static boolean pause(BooleanSupplier until, long millis) {
         long end = System.nanoTime() + millis * 1_000_000;
         while (!until.getAsBoolean() && System.nanoTime() < end) {

@@ -15,11 +15,11 @@ final class SharedSlotsTest {
     @CsvSource({
         "21 11, 12, true",
         "2221 21, 28, true",
-        "21 11, 11, true",
+        "21 11, 11, false",
         "221, 11, false",
         "11 11, 99, false",
         "21 22, 99, false",
-        "2 1, 99, true",
+        "2 1, 99, false",
         "2 2 1, 99, false",
         "3 1 1, 99, false"
     })
@@ -31,7 +31,6 @@ final class SharedSlotsTest {
                     .forEach(agents ->
                             teams.add(new Placement.Team(id, slots.length(), Collections.nCopies(agents - '0', 0))));
         }
-        assertThat(SharedSlots.shortenRound(teams, new AgentHeap(1, 0), heap, true))
-                .isEqualTo(helps);
+        assertThat(SharedSlots.shortenRound(teams, new AgentHeap(1, 0), heap)).isEqualTo(helps);
     }
 }

@@ -278,6 +278,11 @@
       <version>${twelvemonkeys.version}</version>
     </dependency>
     <dependency>
+      <groupId>com.drewnoakes</groupId>
+      <artifactId>metadata-extractor</artifactId>
+      <version>2.22.0</version>
+    </dependency>
+    <dependency>
       <groupId>org.dhatim</groupId>
       <artifactId>fastexcel-reader</artifactId>
       <version>0.20.2</version>
@@ -411,6 +416,8 @@
               <include>org.knowm.xchart:xchart</include>
               <include>de.erichseifert.vectorgraphics2d:VectorGraphics2D</include>
               <include>com.twelvemonkeys.*:*</include>
+              <include>com.drewnoakes:metadata-extractor</include>
+              <include>com.adobe.xmp:xmpcore</include>
               <include>org.dhatim:fastexcel-reader</include>
               <include>com.fasterxml:aalto-xml</include>
               <include>org.codehaus.woodstox:stax2-api</include>

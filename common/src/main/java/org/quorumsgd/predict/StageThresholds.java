@@ -1,10 +1,10 @@
 package org.quorumsgd.predict;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.run.Json;
 
 /** The {@code thresholds} of a saved Spark ML model lie beside its run, and only {@code transform} applies them. */
 public final class StageThresholds {
@@ -17,8 +17,7 @@ public final class StageThresholds {
 
     /** @throws InvalidInputException if this file of parameters has some */
     public static void refuse(InputStream metadata) throws IOException {
-        JsonNode thresholds =
-                new ObjectMapper().readTree(metadata).path("paramMap").path("thresholds");
+        JsonNode thresholds = Json.PLAIN.readTree(metadata).path("paramMap").path("thresholds");
         if (!thresholds.isEmpty()) {
             throw refusal(thresholds.toString());
         }

@@ -1,7 +1,6 @@
 package org.quorumsgd.predict;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -21,6 +20,7 @@ import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ArchitectureJson;
 import org.quorumsgd.run.Checksums;
 import org.quorumsgd.run.DeliveredModel;
+import org.quorumsgd.run.Json;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.run.NightlyFiles;
@@ -104,7 +104,7 @@ public final class TableModel {
         }
         if (Files.exists(manifest)
                 && !directory.endsWith(DeliveredModel.FIRST)
-                && new ObjectMapper()
+                && Json.PLAIN
                         .readTree(Files.readAllBytes(manifest))
                         .at("/configuration/selection/refit")
                         .asBoolean()) {
@@ -120,10 +120,9 @@ public final class TableModel {
         if (!architecture.inputs().equals(preprocessing.inputs())) {
             throw invalid(directory, "the files of one run");
         }
-        ObjectMapper mapper = new ObjectMapper();
-        JsonNode table = mapper.readTree(Files.readAllBytes(file(directory, "reading.json")));
+        JsonNode table = Json.PLAIN.readTree(Files.readAllBytes(file(directory, "reading.json")));
         Map<String, ColumnReading> readings = new HashMap<>();
-        for (ColumnReading each : mapper.treeToValue(table.path("columns"), ColumnReading[].class)) {
+        for (ColumnReading each : Json.PLAIN.treeToValue(table.path("columns"), ColumnReading[].class)) {
             readings.put(
                     each.name(), each.forUnseenRows(table.path("decimalComma").asBoolean()));
         }

@@ -1,7 +1,6 @@
 package org.quorumsgd.batch;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -26,6 +25,7 @@ import org.quorumsgd.report.Comparison;
 import org.quorumsgd.report.Ranking;
 import org.quorumsgd.report.Sample;
 import org.quorumsgd.report.SeedGroup;
+import org.quorumsgd.run.Json;
 import org.quorumsgd.session.RecordedCommand;
 import org.quorumsgd.session.RunLauncher;
 import org.slf4j.Logger;
@@ -118,7 +118,7 @@ public record BatchNotification(String target, Duration patience) {
         message.put("problems", end.problems());
         message.put("warnings", end.warnings());
         try {
-            String json = new ObjectMapper().writeValueAsString(message);
+            String json = Json.PLAIN.writeValueAsString(message);
             if (isUrl(target)) {
                 post(json);
             } else {

@@ -1,7 +1,6 @@
 package org.quorumsgd.gate;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +16,7 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.migration.StoredFile;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.run.EvaluationReport;
+import org.quorumsgd.run.Json;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
 
@@ -43,7 +43,6 @@ record NightRecord(
     static final int FORMAT = StoredFile.GATE.newest();
 
     private static final int PERIODS = 32;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Returns the record of a night without a table. */
     static NightRecord ofSize(long rows) {
@@ -114,16 +113,16 @@ record NightRecord(
     }
 
     void write(RunDirectory run) throws IOException {
-        run.write(FILE, out -> out.write(JSON.writeValueAsBytes(this)));
+        run.write(FILE, out -> out.write(Json.PLAIN.writeValueAsBytes(this)));
     }
 
     /** Reads the record of a run, whichever release wrote it. */
     static NightRecord of(SavedRun run, Optional<EvaluationReport> evaluation) throws IOException {
         JsonNode json =
-                run.directory().has(FILE) ? JSON.readTree(run.directory().read(FILE)) : JSON.missingNode();
+                run.directory().has(FILE) ? Json.PLAIN.readTree(run.directory().read(FILE)) : Json.PLAIN.missingNode();
         if (json.isMissingNode() || StoredFile.GATE.migrate(run.directory() + "/" + FILE, json)) {
             return FormerRecord.of(run.firstRun(List.of()), json, evaluation);
         }
-        return JSON.treeToValue(json, NightRecord.class);
+        return Json.PLAIN.treeToValue(json, NightRecord.class);
     }
 }

@@ -3,7 +3,6 @@ package org.quorumsgd.reading;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.Serializable;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -24,6 +23,7 @@ import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.migration.StoredFile;
+import org.quorumsgd.run.Json;
 import org.quorumsgd.values.ColumnReading;
 import org.quorumsgd.values.ColumnType;
 import org.quorumsgd.values.WrittenForm;
@@ -216,7 +216,7 @@ public record TableReading(
 
     public String toJson() {
         try {
-            return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(this) + "\n";
+            return Json.PLAIN.writerWithDefaultPrettyPrinter().writeValueAsString(this) + "\n";
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }
@@ -228,11 +228,10 @@ public record TableReading(
      * @param source the file's name for error messages
      */
     public static TableReading fromJson(String json, String source) {
-        ObjectMapper mapper = new ObjectMapper();
         try {
-            JsonNode tree = mapper.readTree(json);
+            JsonNode tree = Json.PLAIN.readTree(json);
             StoredFile.READING.migrate(source, tree);
-            return mapper.treeToValue(tree, TableReading.class);
+            return Json.PLAIN.treeToValue(tree, TableReading.class);
         } catch (JsonProcessingException e) {
             throw InvalidInputException.of(
                     "Invalid " + source + ": " + e.getOriginalMessage() + " (expected the file that the run wrote)");

@@ -1,7 +1,6 @@
 package org.quorumsgd.score;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,6 +21,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.SerializableConfiguration;
 import org.quorumsgd.files.Durable;
 import org.quorumsgd.files.StagedDirectory;
+import org.quorumsgd.run.Json;
 import org.quorumsgd.score.TableDirectories.Spec;
 
 /**
@@ -38,7 +38,7 @@ record LocationSwitch(TableDirectories table, Configuration hadoop, Path work) {
                 journal.put(key(path), Objects.requireNonNull(homes.get(spec)).toString()));
         FileSystem files = work.getFileSystem(hadoop);
         try (OutputStream out = files.create(journal(), true)) {
-            new ObjectMapper().writeValue(out, journal);
+            Json.PLAIN.writeValue(out, journal);
         }
         Durable.sync(files, journal());
         table.relocate(replacements);
@@ -53,7 +53,7 @@ record LocationSwitch(TableDirectories table, Configuration hadoop, Path work) {
         }
         Map<String, String> journal;
         try (InputStream in = work.getFileSystem(hadoop).open(journal())) {
-            journal = new ObjectMapper().readValue(in, new TypeReference<Map<String, String>>() {});
+            journal = Json.PLAIN.readValue(in, new TypeReference<Map<String, String>>() {});
         }
         Map<Spec, Path> homes = new LinkedHashMap<>();
         for (Map.Entry<Spec, Path> directory : away.entrySet()) {

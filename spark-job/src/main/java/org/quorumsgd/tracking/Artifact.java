@@ -1,6 +1,5 @@
 package org.quorumsgd.tracking;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -10,20 +9,20 @@ import java.util.List;
 import org.apache.commons.lang3.function.FailableSupplier;
 import org.quorumsgd.config.PythonArguments;
 import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.run.Json;
 
 /** A run's file as it is uploaded. */
 record Artifact(long bytes, FailableSupplier<InputStream, IOException> content) {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The secrets that a stored run may have among its Python arguments stay behind. */
     static Artifact of(HadoopDirectory directory, String file) throws IOException {
         if (file.equals("python.json")
-                && JSON.readTree(MlflowRecord.bytes(directory, file)) instanceof ObjectNode saved) {
+                && Json.PLAIN.readTree(MlflowRecord.bytes(directory, file)) instanceof ObjectNode saved) {
             List<String> arguments = new ArrayList<>();
             saved.path("arguments").forEach(argument -> arguments.add(argument.asText()));
             List<String> masked = PythonArguments.masked(arguments);
             if (!masked.equals(arguments)) {
-                byte[] json = JSON.writeValueAsBytes(saved.putPOJO("arguments", masked));
+                byte[] json = Json.PLAIN.writeValueAsBytes(saved.putPOJO("arguments", masked));
                 return new Artifact(json.length, () -> new ByteArrayInputStream(json));
             }
         }

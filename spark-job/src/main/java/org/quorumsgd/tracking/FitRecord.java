@@ -1,6 +1,5 @@
 package org.quorumsgd.tracking;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.report.Directory;
+import org.quorumsgd.run.Json;
 import org.quorumsgd.run.Manifest;
 
 /** The {@link MlflowRecord} of a fitted model, which {@code tracking.py} sends with MLflow's own client. */
@@ -25,14 +25,13 @@ public final class FitRecord {
         try {
             Manifest manifest = Manifest.fromJson(file, new Held(file, names, content).read(file));
             MlflowRecord record = new MlflowRecord(new Held(manifest.runId(), names, content), manifest);
-            return new ObjectMapper()
-                    .writeValueAsString(Map.of(
-                            "name", manifest.runId(),
-                            "end", String.valueOf(manifest.end()),
-                            "params", record.params(),
-                            "tags", record.tags(),
-                            "metrics", record.metrics(),
-                            "artifacts", record.artifacts()));
+            return Json.PLAIN.writeValueAsString(Map.of(
+                    "name", manifest.runId(),
+                    "end", String.valueOf(manifest.end()),
+                    "params", record.params(),
+                    "tags", record.tags(),
+                    "metrics", record.metrics(),
+                    "artifacts", record.artifacts()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

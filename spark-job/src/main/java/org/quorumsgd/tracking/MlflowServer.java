@@ -1,7 +1,6 @@
 package org.quorumsgd.tracking;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.quorumsgd.run.Json;
 
 /** The calls of MLflow's REST API 2.0 that log a run. */
 final class MlflowServer {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String uri;
     private final MlflowHttp http;
@@ -144,7 +143,7 @@ final class MlflowServer {
     private JsonNode withBody(String method, String call, Map<String, Object> body) throws IOException {
         HttpRequest.Builder request = request(call)
                 .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)));
+                .method(method, HttpRequest.BodyPublishers.ofString(Json.PLAIN.writeValueAsString(body)));
         return send(request, false).orElseThrow();
     }
 
@@ -165,7 +164,8 @@ final class MlflowServer {
                 throw new IOException(request.uri().getPath() + " answered " + response.statusCode() + " "
                         + text.substring(0, Math.min(200, text.length())));
             }
-            return Optional.of(response.body().isBlank() ? MissingNode.getInstance() : JSON.readTree(response.body()));
+            return Optional.of(
+                    response.body().isBlank() ? MissingNode.getInstance() : Json.PLAIN.readTree(response.body()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(e);

@@ -3,7 +3,6 @@ package org.quorumsgd.tracking;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.run.Json;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
 import org.slf4j.Logger;
@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class MlflowTracking {
     private static final Logger LOG = LoggerFactory.getLogger(MlflowTracking.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The file in the run's directory that holds {@link Known}. */
     private static final String FILE = "mlflow.json";
@@ -116,7 +115,7 @@ public final class MlflowTracking {
         String name = variables.text("MLFLOW_REGISTERED_MODEL").orElseThrow();
         Optional<String> version = hasLogged(from)
                 ? server.version(
-                        name, JSON.readValue(from.read(FILE), Known.class).run())
+                        name, Json.PLAIN.readValue(from.read(FILE), Known.class).run())
                 : Optional.empty();
         List<String> moved = version.isEmpty()
                 ? List.of()
@@ -135,7 +134,7 @@ public final class MlflowTracking {
     }
 
     private void register(HadoopDirectory directory, String name, Optional<String> alias) throws IOException {
-        Known known = JSON.readValue(directory.read(FILE), Known.class);
+        Known known = Json.PLAIN.readValue(directory.read(FILE), Known.class);
         String source = artifactUri(known.run());
         if (server.folder(source).isEmpty() || !directory.has("MLmodel")) {
             throw new IOException("that needs an MLmodel file, and a server with --serve-artifacts");
@@ -149,7 +148,7 @@ public final class MlflowTracking {
 
     private void log(HadoopDirectory directory, MlflowRecord record) throws IOException {
         Known known = directory.has(FILE)
-                ? JSON.readValue(MlflowRecord.bytes(directory, FILE), Known.class)
+                ? Json.PLAIN.readValue(MlflowRecord.bytes(directory, FILE), Known.class)
                 : keep(directory, begin(record));
         if (Boolean.FALSE.equals(known.complete())) {
             Map<String, String> params = record.params();
@@ -265,7 +264,7 @@ public final class MlflowTracking {
     }
 
     private static Known keep(HadoopDirectory directory, Known known) throws IOException {
-        byte[] json = JSON.writeValueAsBytes(known);
+        byte[] json = Json.PLAIN.writeValueAsBytes(known);
         directory.write(FILE, out -> out.write(json));
         return known;
     }

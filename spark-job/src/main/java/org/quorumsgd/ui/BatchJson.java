@@ -1,24 +1,23 @@
 package org.quorumsgd.ui;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.quorumsgd.run.DeliveredModel;
+import org.quorumsgd.run.Json;
 import org.quorumsgd.run.RoundsTable;
 
 /** What the page of a batch reads: the comparison as the driver has posted it, and how far its running runs are by now. */
 final class BatchJson {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private BatchJson() {}
 
     /** @param runs all of the application */
     static String of(BatchRow batch, List<RunRow> runs) throws IOException {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("page", MAPPER.readTree(batch.page()));
+        json.put("page", Json.PLAIN.readTree(batch.page()));
         json.put("report", batch.report());
         json.put("ended", batch.ended());
         json.put(
@@ -36,7 +35,7 @@ final class BatchJson {
         if (done > 0 && done < 1) {
             json.put("secondsLeft", batch.seconds() * (1 - done) / done);
         }
-        return MAPPER.writeValueAsString(json);
+        return Json.PLAIN.writeValueAsString(json);
     }
 
     private static Stream<RunRow> ofStatus(List<RunRow> runs, String status) {

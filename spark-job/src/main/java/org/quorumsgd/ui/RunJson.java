@@ -1,6 +1,5 @@
 package org.quorumsgd.ui;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.Writer;
 import java.math.BigDecimal;
@@ -17,13 +16,13 @@ import org.quorumsgd.page.KeptRounds;
 import org.quorumsgd.page.LayerSeries;
 import org.quorumsgd.page.OwnSeries;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.Json;
 
 /**
  * What the pages read. Numbers of rounds have six digits, and are null where they are not measured or not finite; series are
  * columns of equal length, and a measure that no round has is left out.
  */
 final class RunJson {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
     /** Columns of the strip that shows every agent: more than a phone has pixels for. */
     private static final int STRIP_CAPACITY = 100;
 
@@ -34,7 +33,8 @@ final class RunJson {
     private RunJson() {}
 
     static void writeRuns(Writer out, List<RunRow> runs, Optional<String> batch) throws IOException {
-        MAPPER.writeValue(out, Map.of("runs", runs.stream().map(RunJson::head).toList(), "batch", batch.orElse("")));
+        Json.PLAIN.writeValue(
+                out, Map.of("runs", runs.stream().map(RunJson::head).toList(), "batch", batch.orElse("")));
     }
 
     /** @param rows the kept rounds of the part that is looked at */
@@ -55,7 +55,7 @@ final class RunJson {
         LayerSeries layers = new LayerSeries();
         KeptRounds.thin(rows, 0, STRIP_CAPACITY).forEach(row -> layers.add(row.round(), row.layers()));
         json.put("perLayer", layers.json());
-        MAPPER.writeValue(out, json);
+        Json.PLAIN.writeValue(out, json);
     }
 
     private static Map<String, Object> head(RunRow run) {

@@ -3,8 +3,6 @@ package org.quorumsgd.data.io;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Identifies a file's content for the run's manifest.
@@ -19,14 +17,6 @@ public record DataFingerprint(String name, long bytes, String sha256) implements
             return digested.fingerprint();
         } catch (IOException e) {
             throw DataProblems.unreadable(file.name(), e);
-        }
-    }
-
-    public static MessageDigest newDigest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 }

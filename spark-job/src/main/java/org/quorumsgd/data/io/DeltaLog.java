@@ -1,7 +1,6 @@
 package org.quorumsgd.data.io;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,6 +12,7 @@ import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.run.Json;
 
 /**
  * The files of a Delta table by its log (<a href="https://github.com/delta-io/delta/blob/master/PROTOCOL.md">protocol</a>):
@@ -48,11 +48,10 @@ public final class DeltaLog {
     }
 
     private static void apply(HadoopFiles files, Path table, Path commit, TreeSet<Path> current) {
-        ObjectMapper json = new ObjectMapper();
         try (BufferedReader lines = new BufferedReader(
                 new InputStreamReader(files.fileSystem(commit).open(commit), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                JsonNode action = json.readTree(line);
+                JsonNode action = Json.PLAIN.readTree(line);
                 if (action.path("protocol").path("minReaderVersion").asInt(1) > 1
                         || action.path("add").hasNonNull("deletionVector")) {
                     throw LakeTable.needsSpark(table, "a Delta table with features beyond reader version 1");

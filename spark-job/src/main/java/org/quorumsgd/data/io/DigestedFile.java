@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.DigestInputStream;
 import java.util.HexFormat;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 
 /** A file whose fingerprint comes with the one pass that reads it. */
@@ -27,7 +28,7 @@ public final class DigestedFile implements DataFile {
     /** To be called once. */
     @Override
     public InputStream open() throws IOException {
-        DigestInputStream digesting = new DigestInputStream(file.open(), DataFingerprint.newDigest()) {
+        DigestInputStream digesting = new DigestInputStream(file.open(), DigestUtils.getSha256Digest()) {
             @Override
             public int read(byte[] buffer, int offset, int length) throws IOException {
                 int count = super.read(buffer, offset, length);

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Serializable;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.random.RandomStreams;
@@ -67,7 +67,7 @@ record AgentPart(
         long copies = 0;
 
         long checksum = 0;
-        MessageDigest digest = newDigest();
+        MessageDigest digest = DigestUtils.getSha256Digest();
         try (OutputStream forTraining = open(files, directory, names[0]);
                 OutputStream forValidation = open(files, directory, names[1]);
                 OutputStream forTest = open(files, directory, names[2])) {
@@ -122,14 +122,6 @@ record AgentPart(
     }
 
     static String sha256(byte[] bytes) {
-        return HexFormat.of().formatHex(newDigest().digest(bytes));
-    }
-
-    private static MessageDigest newDigest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return DigestUtils.sha256Hex(bytes);
     }
 }

@@ -27,7 +27,7 @@ import org.quorumsgd.report.Sample;
 import org.quorumsgd.report.SeedGroup;
 import org.quorumsgd.run.Json;
 import org.quorumsgd.session.RecordedCommand;
-import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkContexts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +81,7 @@ public record BatchNotification(String target, Duration patience) {
         if (given != null || file == null) {
             return Optional.ofNullable(given != null || "".equals(environment) ? given : environment);
         }
-        String text = problems.attempt(() -> SmallText.read(RunLauncher.hadoop(), "--notify-file", file));
+        String text = problems.attempt(() -> SmallText.read(SparkContexts.hadoop(), "--notify-file", file));
         return Optional.ofNullable(text).map(String::strip);
     }
 

@@ -25,10 +25,12 @@ import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.session.BatchWarnings;
+import org.quorumsgd.session.EndedRuns;
 import org.quorumsgd.session.ReportWriter;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.SparkContexts;
 import org.quorumsgd.simulation.PlannedSimulation;
 
 /** One execution of a batch, such as a night: it takes the lock, does what its {@link BatchPlan} lacks, and publishes the results. */
@@ -143,7 +145,7 @@ public final class BatchSession {
     private Optional<BatchResult> result(Batch.Run run, PlannedRun plan) throws IOException {
         Optional<BatchResult> before = BatchPlan.kept(batch, run, plan);
         if (before.isPresent() && before.get().is(RunStatus.DONE)) {
-            RunLauncher.finish(plan);
+            EndedRuns.finish(plan);
         }
         return before;
     }
@@ -155,7 +157,7 @@ public final class BatchSession {
                 ? BatchDirectory.open(hadoop, request.output(), request.id())
                 : BatchDirectory.create(hadoop, request.output(), request.id());
         console.println("Batch directory " + directory.path());
-        RunLauncher.tab(context).ifPresent(console::println);
+        SparkContexts.tab(context).ifPresent(console::println);
         if (!context.isLocal()) {
             context.setCheckpointDir(launcher.scratch() + "/lineage");
         }

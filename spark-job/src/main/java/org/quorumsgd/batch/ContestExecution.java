@@ -152,7 +152,7 @@ public final class ContestExecution {
             if (waiting != null && standings.get(stop.getKey()) != EarlyStopping.Standing.NOTHING) {
                 open.remove(run);
                 long round = waiting.experiment().judgedRound(rung);
-                launcher.stop(waiting, "After round " + round + " " + stop.getValue());
+                launcher.ended().stop(waiting, "After round " + round + " " + stop.getValue());
                 observer.ended(BatchResult.read(run, waiting.existingDirectory()));
             }
         }

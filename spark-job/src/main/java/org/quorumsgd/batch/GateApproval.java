@@ -39,8 +39,11 @@ record GateApproval(
         Optional<List<String>> warnings = warningsUnlessRefused(
                 () -> Gate.check(launcher.session(), plan, lastGood), "Since the last good night: ");
         if (warnings.isPresent()) {
-            launcher.release(
-                    plan, Stream.concat(warnings.get().stream(), notes.stream()).toList());
+            launcher.ended()
+                    .release(
+                            plan,
+                            Stream.concat(warnings.get().stream(), notes.stream())
+                                    .toList());
         }
         return warnings.isPresent();
     }
@@ -50,7 +53,7 @@ record GateApproval(
         Optional<List<String>> warnings = warningsUnlessRefused(
                 () -> FinalCheck.of(launcher.session(), plan, lastGood), "After the final training: ");
         if (warnings.isPresent()) {
-            launcher.warn(plan, warnings.get());
+            launcher.ended().warn(plan, warnings.get());
         }
         return warnings.isPresent();
     }
@@ -73,7 +76,8 @@ record GateApproval(
         if (!found.reasons().isEmpty() && onChange == Retraining.OnChange.REFUSE) {
             new HeldRun(plan.existingDirectory()).hold(); // so that a repeated night trains it anew
             String also = found.warnings().isEmpty() ? "" : "Also, " + String.join("; ", found.warnings()) + ". ";
-            launcher.refuse(plan, "Not delivered: " + String.join("; ", found.reasons()) + ". " + also + remedy);
+            launcher.ended()
+                    .refuse(plan, "Not delivered: " + String.join("; ", found.reasons()) + ". " + also + remedy);
             return Optional.empty();
         }
         return Optional.of(Stream.concat(

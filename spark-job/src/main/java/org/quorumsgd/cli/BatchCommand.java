@@ -9,8 +9,8 @@ import java.util.concurrent.Callable;
 import org.quorumsgd.batch.BatchNotification;
 import org.quorumsgd.batch.BatchSession;
 import org.quorumsgd.config.Batch;
-import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -39,7 +39,7 @@ final class BatchCommand implements Callable<Integer> {
             String output = options.output(batch);
             id = options.id(batch, start);
             directory = new org.apache.hadoop.fs.Path(output, id).toString();
-            try (SparkApplication application = SparkApplication.ofTraining(id, RunLauncher.hadoop(), output)) {
+            try (SparkApplication application = SparkApplication.ofTraining(id, SparkContexts.hadoop(), output)) {
                 end = new BatchSession(execution.request(options, batch, id), application, System.out)
                         .run(execution.problems(options));
             }

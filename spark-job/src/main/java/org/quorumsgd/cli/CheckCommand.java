@@ -25,8 +25,8 @@ import org.quorumsgd.preflight.GpuMemory;
 import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.resources.SparkSettings;
 import org.quorumsgd.session.RunConsole;
-import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.SparkContexts;
 import org.quorumsgd.simulation.SimulatedModel;
 import org.quorumsgd.workload.ByteSizes;
 import picocli.CommandLine.Command;
@@ -54,7 +54,7 @@ final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         options.notification().ifPresent(BatchNotification::hideFromRecords);
-        RunLauncher.checkHost();
+        SparkContexts.checkHost();
         try (SparkApplication application = SparkApplication.ofReading("check")) {
             Planner planner = application.planner(RunConsole.talking(console));
             Optional<ConfigurationFile> single = options.singleRun().filter(file -> execution.areDefault());

@@ -27,6 +27,7 @@ import org.quorumsgd.run.TableReader;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,7 +64,7 @@ final class CheckRuleCommand implements Callable<Integer> {
         Configuration given = load();
         String id = RunIds.of("check-rule", Instant.now());
         Path output = new Path(out != null ? out : given.value(Keys.OUTPUT_DIR), id);
-        org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
+        org.apache.hadoop.conf.Configuration hadoop = SparkContexts.hadoop();
         List<Result> results = new ArrayList<>();
         String algorithm;
         try (SparkApplication application = SparkApplication.ofTraining(id, hadoop, output.toString());

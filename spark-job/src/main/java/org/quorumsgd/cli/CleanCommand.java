@@ -16,7 +16,7 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.OldNights;
-import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkContexts;
 import org.quorumsgd.workload.ByteSizes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,7 +43,7 @@ final class CleanCommand implements Callable<Integer> {
     private boolean delete;
 
     private final PrintStream console = System.out;
-    private final Configuration hadoop = RunLauncher.hadoop();
+    private final Configuration hadoop = SparkContexts.hadoop();
 
     @Override
     public Integer call() throws IOException {

@@ -8,7 +8,7 @@ import org.quorumsgd.config.BatchLoader;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.files.SmallText;
-import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkContexts;
 
 /**
  * A configuration file below what the command line sets.
@@ -58,6 +58,6 @@ record ConfigurationFile(String file, List<String> overrides) {
     }
 
     private String remoteText() {
-        return SmallText.read(RunLauncher.hadoop(), "configuration file", file);
+        return SmallText.read(SparkContexts.hadoop(), "configuration file", file);
     }
 }

@@ -14,8 +14,8 @@ import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.export.Export;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.report.Directory;
-import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -40,7 +40,7 @@ final class ExportCommand implements Callable<Integer> {
     private String to = "";
 
     private final PrintStream console = System.out;
-    private final Configuration hadoop = RunLauncher.hadoop();
+    private final Configuration hadoop = SparkContexts.hadoop();
 
     @Override
     public Integer call() throws IOException {

@@ -17,7 +17,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -58,7 +58,7 @@ final class HistoryCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Path directory = logs == null ? EventLogs.besideRunsIn(out) : new Path(logs);
-        FileSystem files = directory.getFileSystem(RunLauncher.hadoop());
+        FileSystem files = directory.getFileSystem(SparkContexts.hadoop());
         Problems problems = new Problems();
         if (!files.exists(directory)) {
             problems.invalid(

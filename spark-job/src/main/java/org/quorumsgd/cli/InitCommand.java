@@ -18,8 +18,8 @@ import org.quorumsgd.plan.DataSource;
 import org.quorumsgd.plan.FirstConfiguration;
 import org.quorumsgd.plan.Planner;
 import org.quorumsgd.reading.SharedSurveys;
-import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -71,7 +71,7 @@ final class InitCommand implements Callable<Integer> {
         if (directory == null || !Files.isDirectory(directory)) {
             throw InvalidInputException.of("Invalid --to: " + to + " (expected a file in an existing directory)");
         }
-        Planner planner = Planner.withoutGpuCheck(RunLauncher.hadoop());
+        Planner planner = Planner.withoutGpuCheck(SparkContexts.hadoop());
         FirstConfiguration first = planner.propose(source);
         try {
             Files.writeString(to, first.text(), StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW);

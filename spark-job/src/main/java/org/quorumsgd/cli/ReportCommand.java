@@ -18,8 +18,8 @@ import org.quorumsgd.report.Figure;
 import org.quorumsgd.report.OwnFiles;
 import org.quorumsgd.report.Report;
 import org.quorumsgd.session.ReportWriter;
-import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -47,7 +47,7 @@ final class ReportCommand implements Callable<Integer> {
     private @Nullable String figures;
 
     private final PrintStream console = System.out;
-    private final Configuration hadoop = RunLauncher.hadoop();
+    private final Configuration hadoop = SparkContexts.hadoop();
 
     @Override
     public Integer call() throws IOException {

@@ -30,7 +30,7 @@ import org.quorumsgd.score.ScoreReview;
 import org.quorumsgd.score.ScoredTable;
 import org.quorumsgd.score.Table;
 import org.quorumsgd.score.TrainingValues;
-import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkContexts;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -165,7 +165,7 @@ final class ScoreCommand implements Callable<Integer> {
         if (top != null && top < 1) {
             throw InvalidInputException.of("Invalid --top-contributions: " + top + " (expected at least 1)");
         }
-        org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
+        org.apache.hadoop.conf.Configuration hadoop = SparkContexts.hadoop();
         RunToScore given = data == null
                 ? RunToScore.forTestRows(run, hadoop, overrides)
                 : RunToScore.forNewRows(run, hadoop, overrides);
@@ -191,7 +191,7 @@ final class ScoreCommand implements Callable<Integer> {
                 ? directory.toString()
                 : directory.getParent().toString();
         try (EventLogs logs = new EventLogs(hadoop, beside);
-                JavaSparkContext context = RunLauncher.openContext("score " + directory.getName(), logs)) {
+                JavaSparkContext context = SparkContexts.open("score " + directory.getName(), logs)) {
             SparkSession session =
                     SparkSession.builder().sparkContext(context.sc()).getOrCreate();
             Optional<Table> table = Optional.ofNullable(data).map(source::located);

@@ -15,8 +15,8 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.plan.Request;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.session.RunConsole;
-import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.SparkContexts;
 import org.quorumsgd.simulation.PlannedSimulation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,7 +57,7 @@ final class SimulateCommand implements Callable<Integer> {
         Request request = Request.of(configuration, options.output(configuration), options.id(configuration, start));
         Problems problems = new Problems();
         options.check(problems);
-        org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
+        org.apache.hadoop.conf.Configuration hadoop = SparkContexts.hadoop();
         try (SparkApplication application = SparkApplication.ofTraining(request.id(), hadoop, request.output())) {
             if (options.resume()) {
                 application.lock();

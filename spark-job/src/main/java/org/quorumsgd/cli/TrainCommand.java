@@ -28,9 +28,10 @@ import org.quorumsgd.plan.Replay;
 import org.quorumsgd.plan.Request;
 import org.quorumsgd.reading.SharedSurveys;
 import org.quorumsgd.reading.TableFormats;
+import org.quorumsgd.session.EndedRuns;
 import org.quorumsgd.session.RunConsole;
-import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -79,7 +80,7 @@ final class TrainCommand implements Callable<Integer> {
         Instant start = Instant.now();
         Optional<DataSource> data = data();
         Configuration given = data.map(this::overrides).orElseGet(this::file);
-        org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
+        org.apache.hadoop.conf.Configuration hadoop = SparkContexts.hadoop();
         String id = runOptions.id(given, start);
         String output = runOptions.output(given);
         if (data.isEmpty() && given.simulates()) {
@@ -106,12 +107,12 @@ final class TrainCommand implements Callable<Integer> {
                 application.requireSameData(run);
             }
             if (run.isComplete()) {
-                RunLauncher.finish(run);
+                EndedRuns.finish(run);
                 console.println("Run " + run.id() + " is done; nothing to resume");
                 return ExitCode.DONE.code;
             }
             application.checkOutput(List.of(run));
-            RunLauncher.announce(run, console);
+            run.announcements().stream().distinct().forEach(console::println);
             return application.train(RunConsole.talking(console), launcher -> launcher.launch(run, start)).code;
         }
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.quorumsgd.batch.Withdrawal;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -22,6 +22,6 @@ final class WithdrawCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        return (Withdrawal.of(RunLauncher.hadoop(), night).run(System.out) ? ExitCode.DONE : ExitCode.FAILED).code;
+        return (Withdrawal.of(SparkContexts.hadoop(), night).run(System.out) ? ExitCode.DONE : ExitCode.FAILED).code;
     }
 }

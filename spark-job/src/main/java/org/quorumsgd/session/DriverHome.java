@@ -92,7 +92,7 @@ record DriverHome(JavaSparkContext context, String scratch) implements Home {
 
     @Override
     public Optional<String> tab() {
-        return RunLauncher.tab(context);
+        return SparkContexts.tab(context);
     }
 
     @Override
@@ -102,7 +102,7 @@ record DriverHome(JavaSparkContext context, String scratch) implements Home {
 
     @Override
     public void track(RunDirectory ended) {
-        RunLauncher.track(ended);
+        EndedRuns.track(ended);
     }
 
     @Override

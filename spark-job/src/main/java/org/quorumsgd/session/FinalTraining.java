@@ -105,7 +105,7 @@ final class FinalTraining {
         }
         FinalModelFiles.deliver(directory.files());
         ReportWriter.tryWrite(directory.files()); // again, for the warnings of the inner runs
-        RunLauncher.track(directory);
+        EndedRuns.track(directory);
         console.println("The run now has the final model. The figures above describe the first one, in "
                 + DeliveredModel.FIRST + "/.");
         return ExitCode.DONE;

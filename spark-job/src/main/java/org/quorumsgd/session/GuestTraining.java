@@ -169,10 +169,10 @@ public final class GuestTraining {
             return ExitCode.INTERRUPTED;
         }
         if (run.isDone()) {
-            RunLauncher.requireSameData(run, () -> context, lock.scratch());
+            EndedRuns.requireSameData(run, () -> context, lock.scratch());
         }
         if (run.isComplete()) {
-            RunLauncher.finish(run);
+            EndedRuns.finish(run);
             console.note("The run " + run.id() + " has already finished, so its model is returned.");
             return ExitCode.DONE;
         }

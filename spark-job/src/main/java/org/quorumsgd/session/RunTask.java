@@ -109,13 +109,9 @@ record RunTask(
                 return new End(ExitCode.INTERRUPTED, new ArrayList<>());
             }
             experiment.workload().enable();
-            ExitCode code = RunLauncher.launch(
-                    new TaskHome(cluster),
-                    run,
-                    experiment.workload().loadHere(),
-                    again ? Instant.now() : start,
-                    interruption,
-                    console());
+            ExitCode code = new RunAttempts(
+                            new TaskHome(cluster), experiment.workload().loadHere(), interruption, console())
+                    .launch(run, again ? Instant.now() : start);
             return new End(code, new ArrayList<>());
         } catch (InvalidInputException e) {
             return new End(ExitCode.INVALID_INPUT, new ArrayList<>(e.problems()));

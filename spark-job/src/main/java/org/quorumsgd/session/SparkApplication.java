@@ -73,7 +73,7 @@ public final class SparkApplication implements AutoCloseable {
 
     /** Returns the application of a command that only reads data. */
     public static SparkApplication ofReading(String command) {
-        return new SparkApplication(command, RunLauncher.hadoop(), Optional.empty());
+        return new SparkApplication(command, SparkContexts.hadoop(), Optional.empty());
     }
 
     /** Returns the planner of this application's runs, which starts the context if it has to ask the executors. */
@@ -117,7 +117,7 @@ public final class SparkApplication implements AutoCloseable {
 
     /** @throws InvalidInputException if a run that is done was trained on other data than today's */
     public void requireSameData(PlannedRun done) throws IOException {
-        RunLauncher.requireSameData(done, this::context, lock().scratch());
+        EndedRuns.requireSameData(done, this::context, lock().scratch());
     }
 
     /** Trains in the context. From now on, a signal stops training after the current round instead of ending the process. */
@@ -148,7 +148,7 @@ public final class SparkApplication implements AutoCloseable {
             }
             SparkDefaults.shareVectors(conf);
             long limit = ExecutorWait.seconds(conf);
-            context = RunLauncher.openContext(id, logs, conf);
+            context = SparkContexts.open(id, logs, conf);
             timeout = new ExecutorTimeout(context.sc(), limit);
         }
         return context;

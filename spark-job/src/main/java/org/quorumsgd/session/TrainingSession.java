@@ -9,36 +9,27 @@ import java.util.function.Supplier;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
-import org.quorumsgd.config.PlainLine;
-import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.WorkerNotes;
-import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.evaluation.FinalEvaluation;
 import org.quorumsgd.experiment.Experiment;
-import org.quorumsgd.experiment.Forecasts;
 import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Replay;
-import org.quorumsgd.preflight.MemoryNeeds;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
-import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
-import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.selection.Selection;
 import org.quorumsgd.sharding.ShardsLostException;
-import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Task;
 import org.quorumsgd.vector.VectorStore;
 import org.quorumsgd.workload.LoadedWorkload;
@@ -53,9 +44,7 @@ final class TrainingSession {
     private final Checkpoints checkpoints;
     private final RunRecord record;
     private final PlannedRun plan;
-    /** The plan before its placement was revised. */
-    private final PlannedRun asAnnounced;
-
+    private final RunOpening opening;
     private final ResumePoint from;
     private final RunConsole console;
     private final CouplingWatch watch;
@@ -80,7 +69,6 @@ final class TrainingSession {
         this.home = home;
         this.clock = new RunClock(from.since());
         this.plan = plan.placed(home.placement(plan, directory.path().getParent()));
-        this.asAnnounced = plan;
         this.experiment = plan.experiment();
         this.configuration = experiment.configuration();
         this.loaded = loaded;
@@ -88,6 +76,7 @@ final class TrainingSession {
         this.checkpoints = checkpoints;
         RunEvents events = new RunEvents(home, FinalTraining.uniqueId(directory, plan.id()));
         this.warnings = new RunWarnings(plan, directory, console, events);
+        this.opening = new RunOpening(plan, loaded, console, warnings);
         this.watch = new CouplingWatch(experiment, warnings);
         this.record = new RunRecord(directory, this.plan, loaded, events, from, new ExecutorReports(plan, warnings));
         this.from = from;
@@ -97,26 +86,9 @@ final class TrainingSession {
     /** Trains until the end, or until an interruption after the round that it falls into. */
     ExitCode run(Interruption interruption) throws IOException {
         record.begin();
-        console.println(experiment.sentence());
-        experiment.workload().split().ifPresent(rule -> console.println(PlainLine.of("Split: " + describe(rule))));
-        experiment.workload().columnTreatments().forEach(console::println);
-        console.println("Run directory " + directory.path());
-        home.tab().ifPresent(console::println);
-        if (from.rounds() > 0) {
-            console.println("Resuming after round " + from.rounds());
-        }
-        plan.replay().ifPresent(replay -> console.println("Replaying the order of " + replay.run()));
+        opening.print(directory, home, from);
         try (WorkerNotes workers = new WorkerNotes(labels().runId(), warnings::add)) {
-            if (!warnings.isNested()) {
-                warnings.resume();
-                keepFirstWarnings();
-
-                loaded.task().ifPresent(this::tellPositiveClass);
-            }
-            warnings.addOfData(experiment.workload().warnings(), loaded.warnings());
-            from.continuation().ifPresent(terms -> terms.warnings().forEach(warnings::add));
-            from.restartWarning().ifPresent(warnings::add);
-            warnings.write();
+            opening.warn(home, from);
             return train(interruption);
         } catch (ShardsLostException lost) {
             Optional<RuntimeException> end = restarts.after(lost);
@@ -135,42 +107,6 @@ final class TrainingSession {
         home.track(directory);
     }
 
-    private String describe(SplitRule rule) {
-        boolean draws = rule.validationFraction() > 0 || rule.testFraction() > 0;
-        return configuration
-                .value(Keys.DATA_SPLIT_COLUMN)
-                .filter(column -> rule.by() != SplitBy.NONE)
-                .map(column -> "by the column " + column + (draws ? ", and " + rule.description() : ""))
-                .orElseGet(rule::description);
-    }
-
-    /** Whoever started the run has shown these. A run that is one task cannot judge the cluster. */
-    private void keepFirstWarnings() {
-        configuration.warnings().forEach(warnings::keep);
-        (home instanceof DriverHome
-                        ? asAnnounced.warnings()
-                        : experiment.workload().warnings())
-                .forEach(warnings::keep);
-        Notice.warnings(experiment.workload().enable()).forEach(warnings::keep);
-    }
-
-    private void tellPositiveClass(Task task) {
-        if (!(task instanceof Classification classification)
-                || configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE) {
-            return;
-        }
-        List<String> classes = task.classes();
-        String key = Keys.DATA_POSITIVE_CLASS.name();
-        if (classes.size() == 2) {
-            String positive = classes.get(classification.positive());
-            if (!Classification.conventional(classes).equals(Optional.of(positive))) {
-                console.note(PlainLine.of("Positive class: " + positive + " (" + key + " sets it)"));
-            }
-        } else if (configuration.value(Keys.DATA_POSITIVE_CLASS).isPresent()) {
-            warnings.add(key + " has no effect with " + classes.size() + " classes");
-        }
-    }
-
     private ExitCode train(Interruption interruption) throws IOException {
         Ensembles inSpark = home.ensembles(labels(), plan, restarts.residents);
         TrainingRun.Outcome outcome;
@@ -187,7 +123,7 @@ final class TrainingSession {
                 SaveModel.requireShared(directory, exchange.store());
             }
             exchange.awaitWorkers();
-            forecast(exchange);
+            new RunForecast(experiment, directory, record.events(), console).tell(exchange);
             outcome = train(exchange, interruption);
             record.fitted(exchange.implicitMomentum());
             if (outcome.status() == RunStatus.DONE) {
@@ -260,7 +196,7 @@ final class TrainingSession {
             home.track(directory);
         }
         if (outcome.status() == RunStatus.DONE) {
-            directory.clearCheckpoints(); // last: see RunLauncher.finish
+            directory.clearCheckpoints(); // last: see EndedRuns.finish
         }
         console.println(record.closingText(outcome));
         theory.ifPresent(comparison -> console.println(comparison.text()));
@@ -270,35 +206,6 @@ final class TrainingSession {
     private JobLabels labels() {
         String id = record.events().runId();
         return new JobLabels(id, console.runName(configuration.value(Keys.NAME), id), experiment.plannedRounds());
-    }
-
-    private void forecast(Exchange exchange) throws IOException {
-        int steps = configuration.value(Keys.THEORY_LANCZOS_STEPS);
-        if (exchange.loop().rounds() > 0) {
-            directory.forecast().ifPresent(record.events()::forecast);
-            return;
-        }
-        if (steps == 0) {
-            return;
-        }
-        if (exchange.store() != VectorStore.HEAP && !MemoryNeeds.driverHoldsAllAgents(experiment)) {
-            console.println(
-                    "No forecast: it needs whole vectors of all agents, for which the driver has too little memory");
-            return;
-        }
-        RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));
-        try {
-            Optional<CurvatureEstimate> curvature = exchange.curvature(streams, steps);
-            if (curvature.isPresent()) {
-                Forecast forecast = Forecasts.of(experiment, curvature.get());
-                directory.write(RunDirectory.FORECAST, out -> out.write(forecast.toJson()));
-                record.events().forecast(forecast);
-                console.println(Forecasts.text(configuration, forecast));
-            }
-        } catch (ArithmeticException e) {
-            // A loss that is not finite where the agents start; the first round will say so with agent and quantity.
-            console.println("No forecast: " + e.getMessage());
-        }
     }
 
     /** Tables are complete, Parquet included, when this returns. */

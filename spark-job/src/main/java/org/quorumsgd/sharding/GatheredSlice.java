@@ -17,7 +17,7 @@ import org.quorumsgd.vector.Window;
  * One slice while a task works on it. A block that lies on this heap or in a local file stays there, locked, and is copied only as far as it is asked
  * for; any other is read into a spare array.
  */
-final class GatheredSlice implements StoredVector, Window.Source, Piecewise.Source, SliceBlocks.Reader, AutoCloseable {
+final class GatheredSlice implements StoredVector, Window.Source, Piecewise.Source, SliceReaders.Reader, AutoCloseable {
     private final int length;
     private @Nullable ManagedBuffer locked;
     private @Nullable FloatBuffer inPlace;
@@ -36,10 +36,10 @@ final class GatheredSlice implements StoredVector, Window.Source, Piecewise.Sour
             locked = data.retain();
             return;
         }
-        inPlace = SliceBlocks.onThisHeap(data);
+        inPlace = SliceReaders.onThisHeap(data);
         if (inPlace == null) {
             whole = SpareArrays.FLOATS.take(length);
-            SliceBlocks.floats(FloatBuffer.wrap(whole)).read(data);
+            SliceReaders.floats(FloatBuffer.wrap(whole)).read(data);
         } else {
             locked = data.retain();
         }
@@ -55,13 +55,13 @@ final class GatheredSlice implements StoredVector, Window.Source, Piecewise.Sour
     }
 
     /** Returns a reader that takes a patch of another slice in place of the values. Both must be read before the values are used. */
-    synchronized SliceBlocks.Reader asPatchOf(GatheredSlice other) {
+    synchronized SliceReaders.Reader asPatchOf(GatheredSlice other) {
         base = other;
         return this::readPatch;
     }
 
     private synchronized void readPatch(ManagedBuffer data) throws IOException {
-        patch = new Patch(SliceBlocks.bytesOf(data));
+        patch = new Patch(SliceReaders.bytesOf(data));
     }
 
     @Override

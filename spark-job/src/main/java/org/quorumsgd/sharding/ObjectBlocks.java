@@ -39,8 +39,8 @@ final class ObjectBlocks {
         }
         // The transport's threads do not know our classes, so this one deserializes.
         List<byte[]> fetched = new ArrayList<>();
-        SliceBlocks.read(
-                List.of(new SliceBlocks.Wanted(holder, block, data -> fetched.add(SliceBlocks.bytesOf(data)))));
+        SliceFetching.read(
+                List.of(new SliceFetching.Wanted(holder, block, data -> fetched.add(SliceReaders.bytesOf(data)))));
         return spark.serializerManager()
                 .dataDeserializeStream(
                         block.block(), new ByteArrayInputStream(fetched.get(0)), ClassTag$.MODULE$.AnyRef())

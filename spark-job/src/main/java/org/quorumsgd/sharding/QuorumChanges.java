@@ -49,7 +49,7 @@ record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> ho
     /** Returns the new value on the heap, and leaves the earlier one as it is. */
     Vector fetch(ShardedVector now, Vector before) {
         float[] values = before.hostValues().clone();
-        SliceBlocks.read(IntStream.range(0, Slices.count(values.length))
+        SliceFetching.read(IntStream.range(0, Slices.count(values.length))
                 .mapToObj(slice -> wanted(now, values, slice))
                 .toList());
         return HeapVector.owning(values);
@@ -59,31 +59,31 @@ record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> ho
     FileVector fetchFile(ShardedVector now, FileVector before) {
         return FileVector.filled(
                 now.length(),
-                file -> SliceBlocks.readInTurn(IntStream.range(0, Slices.count(now.length()))
+                file -> SliceFetching.readInTurn(IntStream.range(0, Slices.count(now.length()))
                         .mapToObj(slice -> wanted(now, before, file, slice))
                         .toList()));
     }
 
-    private SliceBlocks.Wanted wanted(ShardedVector now, FileVector before, FileVector file, int slice) {
+    private SliceFetching.Wanted wanted(ShardedVector now, FileVector before, FileVector file, int slice) {
         SliceBlocks.Holder holder = holders.get(slice);
         if (holder == null) {
-            return now.wanted(slice, SliceBlocks.into(file, slice));
+            return now.wanted(slice, SliceReaders.into(file, slice));
         }
-        return new SliceBlocks.Wanted(holder, new SliceId(group, slice), data -> {
+        return new SliceFetching.Wanted(holder, new SliceId(group, slice), data -> {
             float[] values = before.slice(slice);
-            new Change(SliceBlocks.bytesOf(data)).applyTo(values, 0, values.length, compression);
+            new Change(SliceReaders.bytesOf(data)).applyTo(values, 0, values.length, compression);
             file.write(slice * Slices.LENGTH, FloatBuffer.wrap(values));
         });
     }
 
-    private SliceBlocks.Wanted wanted(ShardedVector now, float[] values, int slice) {
+    private SliceFetching.Wanted wanted(ShardedVector now, float[] values, int slice) {
         SliceBlocks.Holder holder = holders.get(slice);
         return holder == null
                 ? now.wantedIn(values, slice)
-                : new SliceBlocks.Wanted(
+                : new SliceFetching.Wanted(
                         holder,
                         new SliceId(group, slice),
-                        data -> new Change(SliceBlocks.bytesOf(data))
+                        data -> new Change(SliceReaders.bytesOf(data))
                                 .applyTo(
                                         values,
                                         slice * Slices.LENGTH,

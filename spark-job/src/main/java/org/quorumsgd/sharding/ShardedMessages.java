@@ -57,11 +57,11 @@ record ShardedMessages(
 
     private byte[][] fetch(int slice) {
         byte[][] parts = new byte[senders.size()][(int) compression.bytes(Slices.length(coordinates(), slice))];
-        SliceBlocks.read(IntStream.range(0, parts.length)
-                .mapToObj(agent -> new SliceBlocks.Wanted(
+        SliceFetching.read(IntStream.range(0, parts.length)
+                .mapToObj(agent -> new SliceFetching.Wanted(
                         senders.get(agent),
                         ShardedVector.block(sent, agent, coordinates(), slice),
-                        SliceBlocks.bytes(parts[agent])))
+                        SliceReaders.bytes(parts[agent])))
                 .toList());
         return parts;
     }

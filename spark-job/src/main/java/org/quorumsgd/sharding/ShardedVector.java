@@ -108,7 +108,7 @@ final class ShardedVector implements HeldVector, FileVector.Source {
     @Override
     public float[] slice(int slice) {
         float[] values = SliceArrays.take(Slices.length(length, slice));
-        SliceBlocks.read(List.of(wanted(slice, SliceBlocks.floats(FloatBuffer.wrap(values)))));
+        SliceFetching.read(List.of(wanted(slice, SliceReaders.floats(FloatBuffer.wrap(values)))));
         return values;
     }
 
@@ -129,22 +129,22 @@ final class ShardedVector implements HeldVector, FileVector.Source {
                 .adopted(block(0))
                 .orElseGet(() -> FileVector.filled(
                         length,
-                        file -> SliceBlocks.readInTurn(IntStream.range(0, Slices.count(length))
-                                .mapToObj(slice -> wanted(slice, SliceBlocks.into(file, slice)))
+                        file -> SliceFetching.readInTurn(IntStream.range(0, Slices.count(length))
+                                .mapToObj(slice -> wanted(slice, SliceReaders.into(file, slice)))
                                 .toList())));
     }
 
     /** From all holders at once. */
     Vector copyInto(float[] values) {
-        SliceBlocks.read(IntStream.range(0, Slices.count(length))
+        SliceFetching.read(IntStream.range(0, Slices.count(length))
                 .mapToObj(slice -> wantedIn(values, slice))
                 .toList());
         return HeapVector.owning(values);
     }
 
     /** Asks for one slice, into its place among all values. */
-    SliceBlocks.Wanted wantedIn(float[] values, int slice) {
-        return wanted(slice, SliceBlocks.floats(part(values, slice)));
+    SliceFetching.Wanted wantedIn(float[] values, int slice) {
+        return wanted(slice, SliceReaders.floats(part(values, slice)));
     }
 
     @Nullable
@@ -168,18 +168,18 @@ final class ShardedVector implements HeldVector, FileVector.Source {
     }
 
     /** Asks for a slice's patch if it has one, and otherwise for its values. */
-    SliceBlocks.Wanted cheapest(int slice, GatheredSlice into, Function<ShardedVector, GatheredSlice> gatherBase) {
+    SliceFetching.Wanted cheapest(int slice, GatheredSlice into, Function<ShardedVector, GatheredSlice> gatherBase) {
         if (patches == null || !patches.patched()[slice]) {
             return wanted(slice, into);
         }
-        return new SliceBlocks.Wanted(
+        return new SliceFetching.Wanted(
                 holder(slice),
                 block(patches.group(), member, length, slice),
                 into.asPatchOf(gatherBase.apply(patches.base())));
     }
 
-    SliceBlocks.Wanted wanted(int slice, SliceBlocks.Reader into) {
-        return new SliceBlocks.Wanted(holder(slice), block(slice), into);
+    SliceFetching.Wanted wanted(int slice, SliceReaders.Reader into) {
+        return new SliceFetching.Wanted(holder(slice), block(slice), into);
     }
 
     private SliceBlocks.Holder holder(int slice) {

@@ -70,19 +70,19 @@ record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> grou
     /** Requests that slice of each input that has any; inputs that are the same vector are read once. */
     private Gathering gather(int slice) {
         IdentityHashMap<Vector, GatheredSlice> gathered = new IdentityHashMap<>();
-        List<SliceBlocks.Wanted> wanted = new ArrayList<>();
+        List<SliceFetching.Wanted> wanted = new ArrayList<>();
         List<Vector> slices = new ArrayList<>();
         for (Vector input : inputs) {
             slices.add(input.length() == 0 ? input : request((ShardedVector) input, slice, gathered, wanted));
         }
-        return new Gathering(slices, gathered.values(), SliceBlocks.request(wanted));
+        return new Gathering(slices, gathered.values(), SliceFetching.request(wanted));
     }
 
     private static GatheredSlice request(
             ShardedVector vector,
             int slice,
             IdentityHashMap<Vector, GatheredSlice> gathered,
-            List<SliceBlocks.Wanted> wanted) {
+            List<SliceFetching.Wanted> wanted) {
         GatheredSlice into = gathered.get(vector);
         if (into == null) {
             into = new GatheredSlice(Slices.length(vector.length(), slice));

@@ -32,9 +32,9 @@ import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
+import org.quorumsgd.session.EndedRuns;
 import org.quorumsgd.session.NextSteps;
 import org.quorumsgd.session.Progress;
-import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.simulate.SimulationResult;
 
 /** One run of simulations inside a Spark context, from its job to its last file. */
@@ -186,7 +186,7 @@ final class SimulationRun {
         directory.write(manifest);
         console.accept(status.name().toLowerCase(Locale.ROOT) + (failure == null ? "" : ". " + failure));
         if (!results.isEmpty()) {
-            RunLauncher.tell(directory);
+            EndedRuns.tell(directory);
             printResults(ends);
             NextSteps.of(directory.files()).report().ifPresent(report -> console.accept("Report: " + report));
         }

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.OwnEntries;
-import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkContexts;
 
 /**
  * Crosses the commands that read runs with every {@link KindOfRun}, and executes the notebooks and the commands that they suggest. The tests that
@@ -138,7 +138,7 @@ final class EveryKindOfRunIT {
     @MethodSource("kinds")
     void cleanKnowsEveryFile(KindOfRun kind) throws IOException {
         var top = new org.apache.hadoop.fs.Path(kind.directory().toUri());
-        List<Path> own = OwnEntries.in(top.getFileSystem(RunLauncher.hadoop()), top).stream()
+        List<Path> own = OwnEntries.in(top.getFileSystem(SparkContexts.hadoop()), top).stream()
                 .map(path -> Path.of(path.toUri().getPath()))
                 .toList();
         try (Stream<Path> all = Files.walk(kind.directory())) {

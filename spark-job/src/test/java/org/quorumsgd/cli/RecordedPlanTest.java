@@ -26,8 +26,8 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Request;
 import org.quorumsgd.session.RunConsole;
-import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.SparkContexts;
 import sun.misc.Signal;
 
 /** A run that has begun goes on with what it has recorded, whatever would be chosen today. */
@@ -82,7 +82,7 @@ final class RecordedPlanTest {
         InProcess.of("local[2]", () -> {
             RunConsole console = RunConsole.talking(System.out);
             try (SparkApplication application =
-                    SparkApplication.ofTraining(id, RunLauncher.hadoop(), directory.toString())) {
+                    SparkApplication.ofTraining(id, SparkContexts.hadoop(), directory.toString())) {
                 PlannedRun run = application.planner(console).plan(request);
                 return application.train(console, launcher -> launcher.launch(run.upTo(5), Instant.now())).code;
             } catch (IOException e) {

@@ -17,6 +17,7 @@ import org.quorumsgd.plan.Request;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkContexts;
 
 /**
  * Seconds of a run as {@code train} does it once Spark is there: checks, data, forecast, rounds, evaluations, events, all files. The amount is
@@ -25,7 +26,7 @@ import org.quorumsgd.session.RunLauncher;
 public final class WholeRunContender implements Contender {
     private final Configuration configuration;
     private final String output = JobContender.scratch();
-    private final org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
+    private final org.apache.hadoop.conf.Configuration hadoop = SparkContexts.hadoop();
     private final EventLogs logs;
     private final JavaSparkContext context;
     private int runs;
@@ -38,7 +39,7 @@ public final class WholeRunContender implements Contender {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        this.context = RunLauncher.openContext("bench", logs, new SparkConf().set("spark.ui.enabled", "true"));
+        this.context = SparkContexts.open("bench", logs, new SparkConf().set("spark.ui.enabled", "true"));
     }
 
     @Override

@@ -12,7 +12,7 @@ import org.apache.spark.network.buffer.NettyManagedBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class SliceBlocksTest {
+final class SliceReadersTest {
     private static final int HEADER = 3;
 
     @ParameterizedTest
@@ -28,7 +28,7 @@ final class SliceBlocksTest {
         }
         float[] vector = new float[sent.length + 2];
 
-        SliceBlocks.floats(FloatBuffer.wrap(vector, 1, sent.length))
+        SliceReaders.floats(FloatBuffer.wrap(vector, 1, sent.length))
                 .read(new NettyManagedBuffer(received.skipBytes(HEADER)));
 
         assertThat(vector).containsExactly(0, 1.1f, -2.2f, 3.3e-40f, -0f, 5.5e30f, 6.6f, 0);

@@ -21,12 +21,12 @@ final class BenchIT {
 
     @Test
     void eachComparisonIsMeasuredAndWritten() throws IOException {
-        try (JobProcess bench = bench("training,small-runs", "b")) {
+        try (JobProcess bench = bench("training,time-to-model", "b")) {
             bench.endsWith(ExitCode.DONE);
             assertThat(bench.out())
                     .anyMatch(line -> line.matches("  Spark job / bare gradient loop +ratio .* >= 0.95 +(yes|no)"))
                     // bin/quorum would have said where it is
-                    .anyMatch(line -> line.startsWith("Left out: small-runs comparison (no conf/algorithms in "));
+                    .anyMatch(line -> line.startsWith("Left out: time-to-model comparison (no sources in "));
         }
         Path results = directory.resolve("b");
         JsonNode report =
@@ -53,8 +53,8 @@ final class BenchIT {
         try (JobProcess bench = bench("training,speed", "c")) {
             bench.endsWith(ExitCode.INVALID_INPUT);
             assertThat(bench.err())
-                    .anyMatch(line ->
-                            line.matches("Invalid --only: speed \\(expected one of training, .*, small-runs\\)"));
+                    .anyMatch(
+                            line -> line.matches("Invalid --only: speed \\(expected one of training, .*, exchange\\)"));
         }
         assertThat(directory.resolve("c")).doesNotExist();
     }

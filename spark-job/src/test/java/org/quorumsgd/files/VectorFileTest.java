@@ -76,7 +76,7 @@ final class VectorFileTest {
     }
 
     @Test
-    void anUploadThatIsGivenUpPublishesNoPart() {
+    void anUploadThatIsGivenUpPublishesNoPart() throws IOException {
         Runnable givenUp = () -> {
             if (EVENTS.contains("create v.npy")) {
                 throw new IllegalStateException("given up");

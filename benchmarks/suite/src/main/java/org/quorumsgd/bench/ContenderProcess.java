@@ -6,8 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.contender.RemoteContender;
 
@@ -57,13 +55,6 @@ public final class ContenderProcess implements Contender {
     @Override
     public double run(int amount) {
         return explained(() -> remote.run(amount));
-    }
-
-    /** The numbers of its process and of those below it, with blanks between. */
-    String processes() {
-        return Stream.concat(Stream.of(process.toHandle()), process.descendants())
-                .map(each -> Long.toString(each.pid()))
-                .collect(Collectors.joining(" "));
     }
 
     private <T> T explained(java.util.function.Supplier<T> call) {

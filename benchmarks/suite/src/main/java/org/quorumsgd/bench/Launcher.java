@@ -75,11 +75,6 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
         return start(name, words, arguments, THREADS_AS_IT_COMES);
     }
 
-    /** A file that ships in {@code conf}. */
-    public Path configuration(String name) {
-        return root.resolve("conf").resolve(name);
-    }
-
     String quorum() {
         return root.resolve("bin/quorum").toString();
     }

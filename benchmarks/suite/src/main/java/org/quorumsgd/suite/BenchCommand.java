@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench",
         description =
-                "Benchmarks Quorum against other libraries on this machine, and measures the overhead of a round.",
+                "Benchmarks Quorum against other libraries on this machine, and measures the cost of an exchange.",
         mixinStandardHelpOptions = true)
 public final class BenchCommand implements AddedCommand {
     @Option(names = "--quick", description = "Fewer and shorter repetitions; under 3 minutes on 2 cores.")
@@ -48,7 +48,7 @@ public final class BenchCommand implements AddedCommand {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "These comparisons, of: training, convolutions, long-rounds, time-to-model, exchange, small-runs. Default: all, or training with --quick.")
+                    "These comparisons, of: training, convolutions, time-to-model, exchange. Default: all, or training with --quick.")
     private List<String> only = List.of();
 
     @Option(

@@ -1,6 +1,5 @@
 package org.quorumsgd.suite;
 
-import java.nio.file.Files;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.bench.Comparison;
@@ -15,8 +14,7 @@ import org.quorumsgd.config.AgentPlacement;
  * @param overrides of the network and the agents in the comparison {@code training}
  */
 public record Comparisons(Launcher launcher, boolean quick, int repetitions, List<String> overrides) {
-    public static final List<String> NAMES =
-            List.of("training", "convolutions", "long-rounds", "time-to-model", "exchange", "small-runs");
+    public static final List<String> NAMES = List.of("training", "convolutions", "time-to-model", "exchange");
 
     /** What is compared when the user does not choose. */
     public List<String> names() {
@@ -27,10 +25,8 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
         return switch (name) {
             case "training" -> new TrainingComparison(launcher, quick, overrides).of(repetitions(3, 5));
             case "convolutions" -> new ConvolutionComparison(launcher).of(repetitions(3, 7));
-            case "long-rounds" -> TrainingComparison.ofLongRounds(launcher, repetitions(1, 7));
             case "time-to-model" -> new LargeTableComparison(launcher).toModel(overrides, repetitions(1, 3));
             case "exchange" -> new ExchangeComparison(launcher).of(repetitions(1, 3));
-            case "small-runs" -> new SmallRunComparison(launcher).of(repetitions(1, 5));
             default -> throw new IllegalArgumentException(name);
         };
     }
@@ -55,11 +51,6 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
         if (name.equals("convolutions") && !launcher.hasPytorch()) {
             return "no PyTorch for python3 or for the Python in PYSPARK_PYTHON, or no sources";
         }
-        if (name.equals("time-to-model")) {
-            return new TablePeers(launcher).obstacle();
-        }
-        return name.equals("small-runs") && !Files.isDirectory(launcher.configuration("algorithms"))
-                ? "no conf/algorithms in " + launcher.root()
-                : null;
+        return name.equals("time-to-model") ? new TablePeers(launcher).obstacle() : null;
     }
 }

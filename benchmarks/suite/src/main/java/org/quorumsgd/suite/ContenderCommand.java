@@ -1,6 +1,5 @@
 package org.quorumsgd.suite;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +25,6 @@ public final class ContenderCommand implements AddedCommand {
     @Option(names = "--set", paramLabel = "path=value")
     private List<String> settings = new ArrayList<>();
 
-    @Option(names = "--file", paramLabel = "CONF")
-    private @Nullable Path file;
-
     @Option(names = "--image", split = ",", paramLabel = "CHANNELS,HEIGHT,WIDTH")
     private @Nullable List<Integer> image;
 
@@ -46,15 +42,11 @@ public final class ContenderCommand implements AddedCommand {
     }
 
     private Contender contender() {
-        Configuration configuration = file != null
-                ? ConfigurationLoader.fromFile(file, settings)
-                : ConfigurationLoader.fromText("", "bench", settings);
+        Configuration configuration = ConfigurationLoader.fromText("", "bench", settings);
         return switch (kind) {
             case JOB -> new JobContender(configuration, workload(configuration));
             case EXCHANGE -> new ExchangeContender();
             case BARE_LOOP -> new BareLoopContender(configuration);
-            case WHOLE_RUN -> new WholeRunContender(configuration);
-            case PERCEPTRON -> new PerceptronContender(configuration);
         };
     }
 }

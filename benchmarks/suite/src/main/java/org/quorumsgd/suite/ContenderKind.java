@@ -10,11 +10,7 @@ public enum ContenderKind {
     /** Milliseconds of a round beyond the agents' steps, at several sizes. */
     EXCHANGE,
     /** Images per second of the bare gradient loop. */
-    BARE_LOOP,
-    /** Seconds of a whole run on images, or its test error. */
-    WHOLE_RUN,
-    /** The same for Spark ML's perceptron. */
-    PERCEPTRON;
+    BARE_LOOP;
 
     /** What {@code bench} writes behind {@code quorum} to start a contender. */
     List<String> arguments(List<String> settings, String... options) {

@@ -8,11 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.quorumsgd.bench.Alternation;
 import org.quorumsgd.bench.Comparison;
-import org.quorumsgd.bench.ContenderProcess;
 import org.quorumsgd.bench.Entrant;
 import org.quorumsgd.bench.Launcher;
 import org.quorumsgd.compat.SparkLine;
@@ -23,7 +20,6 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.contender.Contender;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.workload.NoiseWorkload;
 
@@ -31,11 +27,6 @@ import org.quorumsgd.workload.NoiseWorkload;
 public final class TrainingComparison {
     /** libtorch's in the time of one of Deeplearning4j's, about. */
     private static final int STEPS_OF_TORCH = 4;
-
-    private static final int LONG_ROUND = 64;
-
-    /** Long ones, of both contenders. */
-    private static final int WARM_UP_ROUNDS = 6;
 
     private final Launcher launcher;
     private final boolean quick;
@@ -89,25 +80,15 @@ public final class TrainingComparison {
         return ConfigurationLoader.fromText("", "bench", settings);
     }
 
-    /** DiLoCo on executors in JVMs of their own, which has nothing but gradients to do for most of its time. */
-    static Comparison ofLongRounds(Launcher launcher, int repetitions) {
-        TrainingComparison training =
-                new TrainingComparison(launcher, false, List.of("algorithm=diloco", "coupling.period=" + LONG_ROUND));
-        Supplier<Contender> both = () ->
-                new Alternation(training.jobProcess("local-cluster[2,1,2048]"), training.bareProcess(), LONG_ROUND);
-        Lineup lineup = new Lineup();
-        lineup.enter(
-                new Entrant("job in two executor JVMs / bare gradient loop", "ratio", WARM_UP_ROUNDS, 1, both),
-                atLeast(0.98));
-        String title = "DiLoCo in rounds of " + LONG_ROUND + " steps, minibatch " + training.batchSize + ", "
-                + training.agents + " agents";
-        return lineup.as("long-rounds", title, repetitions);
-    }
-
     Comparison of(int repetitions) {
         Lineup lineup = new Lineup();
         Entrant job = lineup.enter(job(), null);
-        Entrant bare = new Entrant("bare gradient loop", "images/s", 4, steps, this::bareProcess);
+        Entrant bare = new Entrant(
+                "bare gradient loop",
+                "images/s",
+                4,
+                steps,
+                () -> launcher.job("bare gradient loop", master, ContenderKind.BARE_LOOP.arguments(settings)));
         add(bare, job, bareShare(), lineup);
         if (launcher.hasTorch()) {
             add(torch(), job, byTorch ? 1.7 : 0.9, lineup);
@@ -130,6 +111,7 @@ public final class TrainingComparison {
         return configuration.value(Keys.COUPLING_PERIOD) >= 4 ? 0.97 : 0.93;
     }
 
+    /** In a JVM like that of {@code bin/quorum train}. */
     private Entrant job() {
         int period = configuration.value(Keys.COUPLING_PERIOD);
         // The JVM goes on compiling Spark's code for hundreds of rounds.
@@ -139,16 +121,8 @@ public final class TrainingComparison {
                 "images/s",
                 Math.max(warmUp, warmUp * (byTorch ? STEPS_OF_TORCH : 1) / period),
                 Math.max(1, steps / period),
-                () -> jobProcess(master));
-    }
-
-    /** In a JVM like that of {@code bin/quorum train}. */
-    private ContenderProcess jobProcess(String on) {
-        return launcher.driver("Spark job", on, SparkDefaults.OPTIMIZES_LATE, ContenderKind.JOB.arguments(settings));
-    }
-
-    private ContenderProcess bareProcess() {
-        return launcher.job("bare gradient loop", master, ContenderKind.BARE_LOOP.arguments(settings));
+                () -> launcher.driver(
+                        "Spark job", master, SparkDefaults.OPTIMIZES_LATE, ContenderKind.JOB.arguments(settings)));
     }
 
     private Entrant torch() {

@@ -48,6 +48,8 @@ final class JobJarIT {
             "org/apache/commons/rng/",
             "com/typesafe/config/",
             "com/twelvemonkeys/",
+            "com/drew/",
+            "com/adobe/internal/xmp/",
             "picocli/",
             "me/tongfei/progressbar/",
             "org/jline/",

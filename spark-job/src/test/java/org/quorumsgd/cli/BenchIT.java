@@ -24,7 +24,7 @@ final class BenchIT {
         try (JobProcess bench = bench("training,time-to-model", "b")) {
             bench.endsWith(ExitCode.DONE);
             assertThat(bench.out())
-                    .anyMatch(line -> line.matches("  Spark job / bare gradient loop +ratio .* >= 0.95 +(yes|no)"))
+                    .anyMatch(line -> line.matches("  Spark job / bare gradient loop +ratio .* >= 0.950 +(yes|no)"))
                     // bin/quorum would have said where it is
                     .anyMatch(line -> line.startsWith("Left out: time-to-model comparison (no sources in "));
         }

@@ -29,6 +29,12 @@
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-rng-sampling</artifactId>
     </dependency>
+    <!-- Only an agent logs, and Spark ships it. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- Eigenvalues and linear systems of a few dozen rows; Spark ships it at this version. -->
     <dependency>
       <groupId>org.apache.commons</groupId>

@@ -178,7 +178,7 @@ def _load(context: Any) -> str | None:
     from py4j.protocol import Py4JError
 
     loader = context._jvm.java.lang.Thread.currentThread().getContextClassLoader()
-    found = loader.getResource(_VERSIONS.replace(".", "/") + ".class")
+    found = loader.getResource("org/quorumsgd/cli/Quorum.class")
     try:
         jar = path()
     except JarError:

@@ -1,8 +1,6 @@
 package org.quorumsgd.agent;
 
 import java.io.Serializable;
-import java.util.Arrays;
-import org.quorumsgd.metric.ClassSums;
 import org.quorumsgd.metric.MetricSums;
 
 /**
@@ -25,28 +23,6 @@ public record EvaluationSums(double lossSum, long errors, long count, Scores sco
     /** Without other measures. */
     public EvaluationSums(double lossSum, long errors, long count) {
         this(lossSum, errors, count, Scores.NONE);
-    }
-
-    /**
-     * Cross-entropy and errors of a classifier. An example with a NaN among its probabilities has loss NaN and counts as an error;
-     * of equally probable classes the first is the prediction.
-     *
-     * @param probabilities of the classes, (labels, classes), example after example
-     * @param labels from 0 on
-     */
-    public static EvaluationSums ofClassifier(float[] probabilities, int[] labels, int classes) {
-        ClassSums sums = new ClassSums(classes);
-        double lossSum = 0;
-        long errors = 0;
-        for (int example = 0; example < labels.length; example++) {
-            float[] own = Arrays.copyOfRange(probabilities, example * classes, (example + 1) * classes);
-            int predicted = mostProbable(own);
-            double loss = logLoss(own, labels[example]);
-            sums.add(labels[example], predicted, own[Math.min(1, classes - 1)], loss, 1);
-            lossSum += loss;
-            errors += predicted == labels[example] ? 0 : 1;
-        }
-        return new EvaluationSums(lossSum, errors, labels.length, Scores.of(sums, labels.length));
     }
 
     /** Returns -ln of the probability of one example's class, at most that of {@link #SMALLEST_PROBABILITY}; NaN if any probability is NaN. */

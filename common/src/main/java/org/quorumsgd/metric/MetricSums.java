@@ -3,7 +3,7 @@ package org.quorumsgd.metric;
 import java.io.Serializable;
 
 /** Weighted sums over predictions. Agents and tasks compute them for their own rows, and the driver adds them in a fixed order. */
-public sealed interface MetricSums extends Serializable permits ClassSums, NumberSums {
+public interface MetricSums extends Serializable {
     /** Returns new, empty sums of the same kind. */
     MetricSums empty();
 

@@ -7,7 +7,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.metric.ClassSums;
+import org.quorumsgd.task.Classification;
+import org.quorumsgd.task.Targets;
 
 class EvaluationSumsTest {
     private static final EvaluationSums A = new EvaluationSums(1.5, 1, 4);
@@ -61,7 +65,7 @@ class EvaluationSumsTest {
     void aClassifierLosesTheLogarithmOfItsProbability() {
         float[] probabilities = {0.5f, 0.25f, 0.25f, 0.125f, 0.375f, 0.5f};
 
-        EvaluationSums sums = EvaluationSums.ofClassifier(probabilities, new int[] {0, 1}, 3);
+        EvaluationSums sums = ofClassifier(probabilities, new int[] {0, 1}, 3);
 
         assertThat(sums.lossSum()).isCloseTo(Math.log(2) + Math.log(8.0 / 3), within(1e-15));
         assertThat(sums.errors()).isEqualTo(1);
@@ -71,19 +75,25 @@ class EvaluationSumsTest {
     @Test
     void theFirstOfEquallyProbableClassesIsThePrediction() {
         float[] even = {0.5f, 0.5f};
-        assertThat(EvaluationSums.ofClassifier(even, new int[] {0}, 2).errors()).isZero();
-        assertThat(EvaluationSums.ofClassifier(even, new int[] {1}, 2).errors()).isEqualTo(1);
+        assertThat(ofClassifier(even, new int[] {0}, 2).errors()).isZero();
+        assertThat(ofClassifier(even, new int[] {1}, 2).errors()).isEqualTo(1);
     }
 
     @Test
     void aConfidentMistakeIsFiniteAndNaNIsNot() {
-        EvaluationSums mistake = EvaluationSums.ofClassifier(new float[] {1, 0}, new int[] {1}, 2);
+        EvaluationSums mistake = ofClassifier(new float[] {1, 0}, new int[] {1}, 2);
         assertThat(mistake.lossSum()).isCloseTo(10 * Math.log(10), within(1e-12));
         assertThat(mistake.errors()).isEqualTo(1);
 
-        EvaluationSums broken = EvaluationSums.ofClassifier(new float[] {1, Float.NaN}, new int[] {0}, 2);
+        EvaluationSums broken = ofClassifier(new float[] {1, Float.NaN}, new int[] {0}, 2);
         assertThat(broken.lossSum()).isNaN();
         assertThat(broken.errors()).isEqualTo(1);
+    }
+
+    private static EvaluationSums ofClassifier(float[] probabilities, int[] labels, int classes) {
+        Targets targets = new Targets(IntStream.of(labels).asDoubleStream().toArray(), new float[0], new float[0]);
+        return Classification.of("y", List.of("a", "b", "c").subList(0, classes))
+                .add(new ClassSums(classes), probabilities, targets);
     }
 
     private static EvaluationSums total(List<EvaluationSums> shards) {

@@ -21,8 +21,11 @@ final class ScoresTest {
     }
 
     private static double area(float[] probabilities, int[] labels) {
-        Scores scores = EvaluationSums.ofClassifier(probabilities, labels, 2).scores();
-        return ((ClassSums) scores.sums().orElseThrow()).ranking().areaUnderCurve();
+        ClassSums sums = new ClassSums(2);
+        for (int i = 0; i < labels.length; i++) {
+            sums.add(labels[i], labels[i], probabilities[2 * i + 1], 0, 1);
+        }
+        return sums.ranking().areaUnderCurve();
     }
 
     @Test

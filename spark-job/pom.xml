@@ -351,7 +351,7 @@
       <!-- For driver.CommandLogging. At the root of the jar, Log4j would apply it to the programs of library users. -->
       <resource>
         <directory>../conf</directory>
-        <targetPath>org/quorumsgd/driver</targetPath>
+        <targetPath>org/quorumsgd/platform/driver</targetPath>
         <includes>
           <include>log4j2.properties</include>
         </includes>

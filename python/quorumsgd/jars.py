@@ -28,10 +28,10 @@ _OPTIMIZES_LATE = (
     "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000"
     " -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet"
     " -XX:CompileCommand=CompileThresholdScaling,org.quorumsgd.*::*,0.1"
-    " -XX:CompileCommand=dontinline,org.quorumsgd.disk.*::*"
+    " -XX:CompileCommand=dontinline,org.quorumsgd.platform.disk.*::*"
     " -XX:CompileCommand=dontinline,org.quorumsgd.vector.LaneSums::add*"
 )
-_VERSIONS = "org.quorumsgd.driver.Versions"
+_VERSIONS = "org.quorumsgd.platform.driver.Versions"
 _VECTOR_MODULE = "jdk.incubator.vector"
 
 _checked: weakref.WeakSet[SparkSession] = weakref.WeakSet()

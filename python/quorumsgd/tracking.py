@@ -1,6 +1,6 @@
 """Logs a fit to MLflow with MLflow's own client, so that every tracking URI and every kind of credentials works.
 
-`org.quorumsgd.tracking.MlflowRecord` decides what is logged. A failure is a warning and never an error.
+`org.quorumsgd.store.mlflow.MlflowRecord` decides what is logged. A failure is a warning and never an error.
 """
 
 import importlib.util

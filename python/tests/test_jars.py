@@ -30,7 +30,7 @@ print(model.transform(rows).where("prediction = label").count())
 @pytest.mark.spark4
 @pytest.mark.connect
 def test_a_session_that_starts_after_the_import_has_the_jar_and_the_vector_module(spark: SparkSession) -> None:
-    assert spark.sql("SELECT reflect('org.quorumsgd.driver.Versions', 'quorum')").first()[0][0].isdigit()
+    assert spark.sql("SELECT reflect('org.quorumsgd.platform.driver.Versions', 'quorum')").first()[0][0].isdigit()
     jars.require(spark)
     assert SparkContext._jvm.java.lang.ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent()
 

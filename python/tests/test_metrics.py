@@ -22,7 +22,7 @@ def evaluate(spark, task, outputs, targets, weights, parts=3):
     for rows in np.array_split(np.arange(len(targets)), parts):
         evaluator = task.evaluator()
         evaluator.add(
-            floats(outputs[rows]), jvm.org.quorumsgd.task.Targets(floats(targets[rows]), floats(weights[rows]))
+            floats(outputs[rows]), jvm.org.quorumsgd.model.task.Targets(floats(targets[rows]), floats(weights[rows]))
         )
         total = total.plus(evaluator.result())
     return {metric.key(): metric.value() for metric in task.metrics(total)}
@@ -48,7 +48,7 @@ def test_two_classes(spark, seed, rows, base, spread, decimals):
     second = (1 / (1 + np.exp(-(base + spread * random.normal(size=rows)).round(decimals)))).astype(np.float32)
     labels, weights = (random.random(rows) < second).astype(int), draw_weights(random, rows)
     threshold = float(np.quantile(second, 0.7, method="lower"))
-    task = spark._jvm.org.quorumsgd.task.Classification.of("y", ["no", "yes"]).withThreshold(threshold)
+    task = spark._jvm.org.quorumsgd.model.task.Classification.of("y", ["no", "yes"]).withThreshold(threshold)
 
     found = evaluate(spark, task, np.stack([1 - second, second], axis=1), labels, weights)
 
@@ -79,7 +79,7 @@ def test_several_classes_of_which_one_never_occurs(spark, seed):
     random = np.random.default_rng(seed)
     probabilities = random.dirichlet(np.ones(5), 500).astype(np.float32)
     labels, weights = random.integers(4, size=500), draw_weights(random, 500)
-    task = spark._jvm.org.quorumsgd.task.Classification.of("y", list("abcde"))
+    task = spark._jvm.org.quorumsgd.model.task.Classification.of("y", list("abcde"))
 
     found = evaluate(spark, task, probabilities, labels, weights)
 
@@ -89,7 +89,7 @@ def test_several_classes_of_which_one_never_occurs(spark, seed):
 @pytest.mark.parametrize("seed", range(3))
 @pytest.mark.parametrize("loss", ["squared", "poisson", "tweedie", "gamma", "quantile"])
 def test_numbers(spark, seed, loss):
-    package, random = spark._jvm.org.quorumsgd.task, np.random.default_rng(seed)
+    package, random = spark._jvm.org.quorumsgd.model.task, np.random.default_rng(seed)
     levels, power = [0.1, 0.5, 0.9], {"poisson": 1, "tweedie": 1.3, "gamma": 2}.get(loss)
     mean, scale = (0.0 if power else 1e9), 7.0
     name = spark._jvm.org.quorumsgd.config.TrainingLoss.valueOf(loss.upper())

@@ -33,7 +33,7 @@ def overhead_on_yarn(spark, directory):
     conf.set("spark.master", "yarn").set("spark.executor.memoryOverhead", "700m")
 
     assert needed(4.5) - needed(3) > 2 * 400
-    assert spark._jvm.org.quorumsgd.resources.ClusterSize.mostOnAHost() == 2
+    assert spark._jvm.org.quorumsgd.platform.resources.ClusterSize.mostOnAHost() == 2
 
 
 def one_way_route(spark, directory):

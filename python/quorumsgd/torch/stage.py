@@ -103,7 +103,7 @@ class _Writer(MLWriter):
 
     def saveImpl(self, path: str) -> None:
         context: Any = active_session().sparkContext
-        umask, hadoop = context._jvm.org.quorumsgd.data.io.Umask, context._jsc.hadoopConfiguration()
+        umask, hadoop = context._jvm.org.quorumsgd.platform.io.Umask, context._jsc.hadoopConfiguration()
         params = self._stage._saved_params()
         umask.applyTo(path, hadoop)
         DefaultParamsWriter.saveMetadata(self._stage, path, self.sc, paramMap=params)

@@ -64,7 +64,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheAdapterKnowsTorch = noClasses()
             .that()
-            .resideOutsideOfPackage("..quorumsgd.torch..")
+            .resideOutsideOfPackage("..quorumsgd.backend.torch..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.bytedeco.pytorch..");
@@ -74,27 +74,27 @@ final class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(
                     "..quorumsgd.engine..",
-                    "..quorumsgd.sharding..",
-                    "..quorumsgd.disk..",
-                    "..quorumsgd.resources..",
-                    "..quorumsgd.table..",
-                    "..quorumsgd.split..",
-                    "..quorumsgd.gate..",
-                    "..quorumsgd.delivery..",
-                    "..quorumsgd.arrow..",
-                    "..quorumsgd.python..",
-                    "..quorumsgd.reading..",
-                    "..quorumsgd.init..",
-                    "..quorumsgd.compat..",
+                    "..quorumsgd.engine.sharding..",
+                    "..quorumsgd.platform.disk..",
+                    "..quorumsgd.platform.resources..",
+                    "..quorumsgd.data.table..",
+                    "..quorumsgd.data.split..",
+                    "..quorumsgd.training.gate..",
+                    "..quorumsgd.training.delivery..",
+                    "..quorumsgd.data.arrow..",
+                    "..quorumsgd.backend.python..",
+                    "..quorumsgd.data.reading..",
+                    "..quorumsgd.data.init..",
+                    "..quorumsgd.platform.compat..",
                     "..quorumsgd.event..",
                     "..quorumsgd.ui..",
-                    "..quorumsgd.driver..",
-                    "..quorumsgd.workload..",
-                    "..quorumsgd.preflight..",
-                    "..quorumsgd.plan..",
-                    "..quorumsgd.session..",
-                    "..quorumsgd.batch..",
-                    "..quorumsgd.simulation..",
+                    "..quorumsgd.platform.driver..",
+                    "..quorumsgd.training.workload..",
+                    "..quorumsgd.training.preflight..",
+                    "..quorumsgd.training.plan..",
+                    "..quorumsgd.training.session..",
+                    "..quorumsgd.training.batch..",
+                    "..quorumsgd.training.simulation..",
                     "..quorumsgd.suite..",
                     "..quorumsgd.score..",
                     "..quorumsgd.ml..",
@@ -107,7 +107,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyCompatKnowsScalaXmlAndServlets = noClasses()
             .that()
-            .resideOutsideOfPackage("..quorumsgd.compat..")
+            .resideOutsideOfPackage("..quorumsgd.platform.compat..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("scala.xml..", "javax.servlet..", "jakarta.servlet..")
@@ -133,17 +133,17 @@ final class ArchitectureTest {
                     "..quorumsgd.random..",
                     "..quorumsgd.run..",
                     "..quorumsgd.engine..",
-                    "..quorumsgd.sharding..",
+                    "..quorumsgd.engine.sharding..",
                     "..quorumsgd.bench..",
-                    "..quorumsgd.session..",
-                    "..quorumsgd.batch..",
-                    "..quorumsgd.simulation..",
+                    "..quorumsgd.training.session..",
+                    "..quorumsgd.training.batch..",
+                    "..quorumsgd.training.simulation..",
                     "..quorumsgd.suite..",
                     "..quorumsgd.cli..",
                     "..quorumsgd.ml..",
                     "..quorumsgd.dl4j.spark..")
             .and() // These only decide who writes.
-            .haveNameNotMatching(".*\\.files\\.(WriterLock|Holder|GrowingTable)")
+            .haveNameNotMatching(".*\\.store\\.(WriterLock|Holder|GrowingTable)")
             .should()
             .callMethod(System.class, "nanoTime")
             .orShould()
@@ -169,7 +169,8 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyPlanningResolvesWhatTheUserHasStated = noClasses()
             .that()
-            .resideOutsideOfPackages("..quorumsgd.config..", "..quorumsgd.plan..", "..quorumsgd.workload..")
+            .resideOutsideOfPackages(
+                    "..quorumsgd.config..", "..quorumsgd.training.plan..", "..quorumsgd.training.workload..")
             .should()
             .callMethodWhere(target(owner(type(StatedSettings.class)))
                     .and(target(nameMatching("for[A-Z].*|withChoicesOf|resuming"))))

@@ -25,19 +25,19 @@ import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.agent.SparseGradient;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.agent.WeightDecay;
+import org.quorumsgd.backend.cpu.JavaBackend;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.cpu.JavaBackend;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.features.InputBatch;
-import org.quorumsgd.learning.ExampleBatch;
-import org.quorumsgd.learning.NetworkComputation;
-import org.quorumsgd.network.Architecture;
-import org.quorumsgd.network.Presets;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.features.InputBatch;
+import org.quorumsgd.model.learning.ExampleBatch;
+import org.quorumsgd.model.learning.NetworkComputation;
+import org.quorumsgd.model.network.Architecture;
+import org.quorumsgd.model.network.Presets;
+import org.quorumsgd.model.task.Squared;
 import org.quorumsgd.optimise.Adam;
 import org.quorumsgd.optimise.GradientClip;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
-import org.quorumsgd.task.Squared;
 import org.quorumsgd.vector.Vector;
 
 /** A round of AdamW on the table preset with one id column. The minibatches use the same 40,000 ids, which are spread over all rows of the embedding. */

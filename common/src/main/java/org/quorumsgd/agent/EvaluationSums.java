@@ -1,7 +1,6 @@
 package org.quorumsgd.agent;
 
 import java.io.Serializable;
-import org.quorumsgd.metric.MetricSums;
 
 /**
  * What an evaluation adds up; a monoid under {@link #plus} with {@link #ZERO}. Loss sums are doubles: combine shards in

@@ -4,7 +4,6 @@ import java.io.Serializable;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.metric.MetricSums;
 
 /**
  * The sums from which the metrics of predictions follow, beside loss and errors. They are immutable, and a monoid under {@link #plus} with

@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.RecordReader;
 import org.quorumsgd.migration.StoredFile;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.features.RecordReader;
 
 /**
  * The rows against which contributions are measured.

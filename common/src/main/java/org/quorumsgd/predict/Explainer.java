@@ -10,10 +10,10 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.apache.commons.rng.sampling.PermutationSampler;
-import org.quorumsgd.features.BinnedNumber;
-import org.quorumsgd.features.InputBatch;
-import org.quorumsgd.features.RecordLayout;
-import org.quorumsgd.features.Transform;
+import org.quorumsgd.model.features.BinnedNumber;
+import org.quorumsgd.model.features.InputBatch;
+import org.quorumsgd.model.features.RecordLayout;
+import org.quorumsgd.model.features.Transform;
 import org.quorumsgd.random.RandomStreams;
 
 /**

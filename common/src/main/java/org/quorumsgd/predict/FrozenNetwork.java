@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.features.InputBatch;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.SparseRows;
-import org.quorumsgd.network.Architecture;
-import org.quorumsgd.network.Layer;
-import org.quorumsgd.network.Op;
+import org.quorumsgd.model.features.InputBatch;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.features.SparseRows;
+import org.quorumsgd.model.network.Architecture;
+import org.quorumsgd.model.network.Layer;
+import org.quorumsgd.model.network.Op;
 
 /**
  * One member of a table model with its weights laid out for single rows. Its first layer is a sum over the inputs, and fully connected layers with

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.NearestName;
-import org.quorumsgd.features.ColumnCodec;
-import org.quorumsgd.features.RawRow;
+import org.quorumsgd.model.features.ColumnCodec;
+import org.quorumsgd.model.features.RawRow;
 
 /** A row that is given as a map from the names of columns to Java's values. */
 final class JavaRow implements RawRow {

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.quorumsgd.agent.Model;
-import org.quorumsgd.network.Architecture;
-import org.quorumsgd.network.ParameterSpec;
+import org.quorumsgd.model.network.Architecture;
+import org.quorumsgd.model.network.ParameterSpec;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.model.features.Preprocessing;
 
 /**
  * A weighted sample of the training rows, from which a trained model gets its {@link Background}.

@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.features.ExactOffset;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.features.InputBatch;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.RecordLayout;
-import org.quorumsgd.network.Architecture;
-import org.quorumsgd.task.CrossEntropy;
-import org.quorumsgd.task.Link;
+import org.quorumsgd.model.features.ExactOffset;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.features.InputBatch;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.features.RecordLayout;
+import org.quorumsgd.model.network.Architecture;
+import org.quorumsgd.model.task.CrossEntropy;
+import org.quorumsgd.model.task.Link;
 
 /** Applies a model of the table preset to records. {@code score}, {@code transform} and {@link TableModel} all run it. It is thread-safe. */
 public final class RowModel implements Serializable {
@@ -74,7 +74,7 @@ public final class RowModel implements Serializable {
         return known;
     }
 
-    /** Returns the {@link org.quorumsgd.task.Task outputs} for some records, one after another. */
+    /** Returns the {@link org.quorumsgd.model.task.Task outputs} for some records, one after another. */
     public float[] outputs(List<float[]> records) {
         List<FrozenNetwork> networks = frozen().networks();
         FrozenNetwork.Room room = new FrozenNetwork.Room(networks.get(0));
@@ -149,7 +149,7 @@ public final class RowModel implements Serializable {
         return new SourceColumns(preprocessing, background().elementNames()).names();
     }
 
-    /** Returns the contributions to each of the task's {@link org.quorumsgd.task.Task#explainedNames explained values}. */
+    /** Returns the contributions to each of the task's {@link org.quorumsgd.model.task.Task#explainedNames explained values}. */
     public List<Contributions> explain(float[] record) {
         Explainer known = explainer;
         if (known == null) {

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
-import org.quorumsgd.features.BinnedNumber;
-import org.quorumsgd.features.Column;
-import org.quorumsgd.features.Derived;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.features.InputBatch;
-import org.quorumsgd.features.LabelStatistics;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.RecordLayout;
-import org.quorumsgd.features.SparseRows;
-import org.quorumsgd.features.Transform;
+import org.quorumsgd.model.features.BinnedNumber;
+import org.quorumsgd.model.features.Column;
+import org.quorumsgd.model.features.Derived;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.features.InputBatch;
+import org.quorumsgd.model.features.LabelStatistics;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.features.RecordLayout;
+import org.quorumsgd.model.features.SparseRows;
+import org.quorumsgd.model.features.Transform;
 
 /** The columns that get contributions, and what of a record and of a network's inputs comes from each. The elements of a short array are columns. */
 final class SourceColumns {

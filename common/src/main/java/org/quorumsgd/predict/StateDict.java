@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.quorumsgd.network.Architecture;
-import org.quorumsgd.network.ParameterSpec;
+import org.quorumsgd.model.network.Architecture;
+import org.quorumsgd.model.network.ParameterSpec;
 import org.quorumsgd.run.Safetensors;
 import org.quorumsgd.run.Safetensors.Tensor;
 

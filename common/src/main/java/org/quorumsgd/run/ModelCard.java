@@ -28,7 +28,7 @@ import org.quorumsgd.migration.StoredFile;
  * @param classes names of what the outputs are probabilities of, in their order; none where outputs are numbers
  * @param family who reads the file: {@code preset}, {@code deeplearning4j} or {@code torchscript}; absent in version 1
  * @param members how many networks the model has, whose predictions are averaged; absent in version 1, where it is 1
- * @param architecture the description of a preset's network, or of one member, as {@code network.ArchitectureJson} writes it
+ * @param architecture the description of a preset's network, or of one member, as {@code model.network.ArchitectureJson} writes it
  * @param weights each member's relative weight in that average; absent before version 3, where all are equal
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

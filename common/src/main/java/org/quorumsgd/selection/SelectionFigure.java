@@ -9,8 +9,8 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.SelectionMetric;
-import org.quorumsgd.metric.Metric;
-import org.quorumsgd.task.Task;
+import org.quorumsgd.model.metric.Metric;
+import org.quorumsgd.model.task.Task;
 
 /** The validation figure by which models are compared. Lower is better, so a metric that should be high is negated. */
 public final class SelectionFigure {

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.quorumsgd.metric.ClassSums;
-import org.quorumsgd.task.Classification;
-import org.quorumsgd.task.Targets;
+import org.quorumsgd.model.metric.ClassSums;
+import org.quorumsgd.model.task.Classification;
+import org.quorumsgd.model.task.Targets;
 
 class EvaluationSumsTest {
     private static final EvaluationSums A = new EvaluationSums(1.5, 1, 4);

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import org.junit.jupiter.api.Test;
-import org.quorumsgd.metric.ClassSums;
-import org.quorumsgd.metric.LabelSums;
-import org.quorumsgd.metric.NumberSums;
+import org.quorumsgd.model.metric.ClassSums;
+import org.quorumsgd.model.metric.LabelSums;
+import org.quorumsgd.model.metric.NumberSums;
 
 final class ScoresTest {
     private static final float[] PREDICTIONS = {1, 2, 4, 8};

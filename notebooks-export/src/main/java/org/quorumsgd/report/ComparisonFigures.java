@@ -7,8 +7,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.drawing.Curve;
-import org.quorumsgd.drawing.Panel;
+import org.quorumsgd.report.drawing.Curve;
+import org.quorumsgd.report.drawing.Panel;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.RoundsTable;
 

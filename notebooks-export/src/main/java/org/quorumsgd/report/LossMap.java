@@ -8,7 +8,7 @@ import java.awt.geom.Ellipse2D;
 import java.awt.image.BufferedImage;
 import java.util.List;
 import java.util.Locale;
-import org.quorumsgd.drawing.Panel;
+import org.quorumsgd.report.drawing.Panel;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.LandscapeTable;
 import org.quorumsgd.run.Row;

@@ -1,6 +1,6 @@
 package org.quorumsgd.report;
 
-import org.quorumsgd.page.PageFile;
+import org.quorumsgd.report.page.PageFile;
 
 /** The HTML around a report's data: scripts and styles inside, and a policy that lets nothing be loaded from anywhere. */
 final class ReportPage {

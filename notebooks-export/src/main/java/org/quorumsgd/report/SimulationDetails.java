@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.quorumsgd.drawing.Curve;
+import org.quorumsgd.report.drawing.Curve;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.CurvesTable;
 import org.quorumsgd.run.DensityTable;

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.quorumsgd.batch.BatchNotification;
-import org.quorumsgd.batch.BatchSession;
 import org.quorumsgd.config.Batch;
-import org.quorumsgd.session.SparkApplication;
-import org.quorumsgd.session.SparkContexts;
+import org.quorumsgd.training.batch.BatchNotification;
+import org.quorumsgd.training.batch.BatchSession;
+import org.quorumsgd.training.session.SparkApplication;
+import org.quorumsgd.training.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

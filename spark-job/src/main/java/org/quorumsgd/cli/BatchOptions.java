@@ -15,8 +15,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.batch.BatchNotification;
-import org.quorumsgd.batch.LastNight;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
@@ -25,6 +23,8 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.report.ShellText;
 import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.RunIds;
+import org.quorumsgd.training.batch.BatchNotification;
+import org.quorumsgd.training.batch.LastNight;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 

@@ -13,11 +13,11 @@ import org.apache.hadoop.conf.Configuration;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.files.HadoopDirectory;
-import org.quorumsgd.files.OldNights;
-import org.quorumsgd.session.SparkContexts;
-import org.quorumsgd.workload.ByteSizes;
+import org.quorumsgd.platform.driver.ExitCode;
+import org.quorumsgd.store.HadoopDirectory;
+import org.quorumsgd.store.OldNights;
+import org.quorumsgd.training.session.SparkContexts;
+import org.quorumsgd.training.workload.ByteSizes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

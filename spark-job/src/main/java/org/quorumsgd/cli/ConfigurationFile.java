@@ -7,8 +7,8 @@ import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.BatchLoader;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.files.SmallText;
-import org.quorumsgd.session.SparkContexts;
+import org.quorumsgd.store.SmallText;
+import org.quorumsgd.training.session.SparkContexts;
 
 /**
  * A configuration file below what the command line sets.

@@ -2,10 +2,10 @@ package org.quorumsgd.cli;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.batch.BatchRequest;
-import org.quorumsgd.batch.Retraining;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.training.batch.BatchRequest;
+import org.quorumsgd.training.batch.Retraining;
 import picocli.CommandLine.Option;
 
 /** How the runs of a batch are executed. With the {@link BatchOptions} they make the request of {@code batch} and {@code check}. */

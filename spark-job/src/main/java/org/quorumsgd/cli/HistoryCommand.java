@@ -15,9 +15,9 @@ import org.apache.spark.deploy.history.HistoryServer$;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.driver.EventLogs;
-import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.session.SparkContexts;
+import org.quorumsgd.platform.driver.EventLogs;
+import org.quorumsgd.platform.driver.ExitCode;
+import org.quorumsgd.training.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

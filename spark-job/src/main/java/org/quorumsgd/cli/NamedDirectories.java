@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.files.HadoopDirectory;
-import org.quorumsgd.files.LastGoodLink;
 import org.quorumsgd.report.Directory;
+import org.quorumsgd.store.HadoopDirectory;
+import org.quorumsgd.store.LastGoodLink;
 
 /** Directories that a command names; each that is no path adds a problem. */
 record NamedDirectories(Configuration hadoop, Problems problems) {

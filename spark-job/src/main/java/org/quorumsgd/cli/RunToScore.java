@@ -7,12 +7,11 @@ import java.util.Locale;
 import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
+import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ProblemName;
-import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.files.HadoopDirectory;
-import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.platform.io.HadoopFiles;
 import org.quorumsgd.predict.StageThresholds;
 import org.quorumsgd.report.BatchRun;
 import org.quorumsgd.report.ComparisonReport;
@@ -22,6 +21,7 @@ import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.NightlyFiles;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
+import org.quorumsgd.store.HadoopDirectory;
 
 /**
  * The run that {@code score} is given.

@@ -5,8 +5,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.filter.AbstractFilter;
-import org.quorumsgd.driver.CommandLogging;
-import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.data.reading.TaskErrors;
+import org.quorumsgd.platform.driver.CommandLogging;
 
 /** Keeps Spark from logging the stack traces of a task that failed on the user's data, which the command reports in one line. */
 final class TaskErrorFilter extends AbstractFilter {

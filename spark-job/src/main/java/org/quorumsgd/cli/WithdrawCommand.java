@@ -2,9 +2,9 @@ package org.quorumsgd.cli;
 
 import java.io.IOException;
 import java.util.concurrent.Callable;
-import org.quorumsgd.batch.Withdrawal;
-import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.session.SparkContexts;
+import org.quorumsgd.platform.driver.ExitCode;
+import org.quorumsgd.training.batch.Withdrawal;
+import org.quorumsgd.training.session.SparkContexts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -8,11 +8,11 @@ import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.learning.ExampleBatch;
-import org.quorumsgd.learning.NetworkComputation;
-import org.quorumsgd.task.CrossEntropy;
-import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.learning.ExampleBatch;
+import org.quorumsgd.model.learning.NetworkComputation;
+import org.quorumsgd.model.task.CrossEntropy;
+import org.quorumsgd.model.task.NetworkLoss;
 import org.quorumsgd.vector.Vector;
 
 /** Gradients and outputs of a Deeplearning4j network. */

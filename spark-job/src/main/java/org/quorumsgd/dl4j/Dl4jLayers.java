@@ -18,14 +18,14 @@ import org.deeplearning4j.nn.weights.WeightInit;
 import org.nd4j.linalg.activations.Activation;
 import org.nd4j.linalg.learning.config.NoOp;
 import org.nd4j.linalg.lossfunctions.LossFunctions.LossFunction;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.network.Architecture;
-import org.quorumsgd.network.Initializer;
-import org.quorumsgd.network.Layer;
-import org.quorumsgd.network.Op;
-import org.quorumsgd.network.ParameterSpec;
-import org.quorumsgd.task.CrossEntropy;
-import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.network.Architecture;
+import org.quorumsgd.model.network.Initializer;
+import org.quorumsgd.model.network.Layer;
+import org.quorumsgd.model.network.Op;
+import org.quorumsgd.model.network.ParameterSpec;
+import org.quorumsgd.model.task.CrossEntropy;
+import org.quorumsgd.model.task.NetworkLoss;
 
 /**
  * Translates the presets mlp, lenet and boffi-cnn into Deeplearning4j's layers, with the same flat vectors. It knows only the chains that

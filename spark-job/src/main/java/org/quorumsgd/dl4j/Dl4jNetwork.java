@@ -12,12 +12,12 @@ import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.learning.Network;
-import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.learning.Network;
+import org.quorumsgd.model.learning.NetworkComputation;
+import org.quorumsgd.model.task.NetworkLoss;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 

@@ -11,8 +11,8 @@ import org.deeplearning4j.nn.conf.layers.Layer;
 import org.deeplearning4j.nn.conf.layers.SubsamplingLayer;
 import org.deeplearning4j.nn.conf.preprocessor.CnnToFeedForwardPreProcessor;
 import org.deeplearning4j.nn.conf.preprocessor.FeedForwardToCnnPreProcessor;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.network.Shapes;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.network.Shapes;
 
 /** What a network takes: {@code batch x channels x height x width}, or {@code batch x numbers}. */
 enum FirstLayer {

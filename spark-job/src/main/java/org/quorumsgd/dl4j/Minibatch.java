@@ -4,8 +4,8 @@ import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.nd4j.linalg.api.buffer.DataType;
 import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.learning.ExampleBatch;
 
 /**
  * Examples and labels of one minibatch in native memory, filled again for each step: features as the network's first layer takes them,

@@ -9,11 +9,11 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.WholeFile;
-import org.quorumsgd.data.io.ModelFile;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.network.Architecture;
-import org.quorumsgd.network.Presets;
-import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.network.Architecture;
+import org.quorumsgd.model.network.Presets;
+import org.quorumsgd.model.task.NetworkLoss;
+import org.quorumsgd.platform.io.ModelFile;
 
 /** The network that a configuration names. */
 public final class NetworkChoice {

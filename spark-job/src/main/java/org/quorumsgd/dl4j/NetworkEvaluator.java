@@ -9,8 +9,8 @@ import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.learning.ExampleBatch;
 
 /**
  * Outputs of a model on held-out examples, without dropout.

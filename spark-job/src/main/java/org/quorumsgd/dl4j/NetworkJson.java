@@ -18,8 +18,8 @@ import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.network.Shapes;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.network.Shapes;
 
 /** Reads a network configuration and finds what in it does not fit the data or Quorum's gradient. */
 final class NetworkJson {

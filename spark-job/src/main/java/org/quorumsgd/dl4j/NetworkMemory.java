@@ -6,8 +6,8 @@ import org.deeplearning4j.nn.conf.NeuralNetConfiguration;
 import org.deeplearning4j.nn.conf.inputs.InputType;
 import org.deeplearning4j.nn.conf.layers.ConvolutionLayer;
 import org.deeplearning4j.nn.conf.layers.FeedForwardLayer;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.network.NetworkSize;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.network.NetworkSize;
 
 /** Finds the {@link NetworkSize} of a Deeplearning4j configuration. */
 public final class NetworkMemory {

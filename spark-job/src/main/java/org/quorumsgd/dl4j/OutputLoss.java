@@ -6,9 +6,9 @@ import org.nd4j.linalg.activations.IActivation;
 import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
 import org.nd4j.linalg.lossfunctions.ILossFunction;
-import org.quorumsgd.learning.ExampleBatch;
-import org.quorumsgd.learning.OutputGradient;
-import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.model.learning.ExampleBatch;
+import org.quorumsgd.model.learning.OutputGradient;
+import org.quorumsgd.model.task.NetworkLoss;
 
 /** A {@link NetworkLoss} in the place of a loss function of Deeplearning4j's; it has the targets from the batch, not from the labels. */
 final class OutputLoss implements ILossFunction {

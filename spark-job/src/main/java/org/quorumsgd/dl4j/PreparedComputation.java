@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.dl4j.prepared.Blueprint;
 import org.quorumsgd.dl4j.prepared.PreparedNetwork;
-import org.quorumsgd.learning.ExampleBatch;
-import org.quorumsgd.learning.NetworkComputation;
-import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.model.learning.ExampleBatch;
+import org.quorumsgd.model.learning.NetworkComputation;
+import org.quorumsgd.model.task.NetworkLoss;
 import org.quorumsgd.vector.Vector;
 
 /** The numbers of {@link Dl4jComputation}, sooner. It leaves recalibration to that one, and batches too large for Java's buffers. */

@@ -9,7 +9,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
 import org.apache.spark.SparkEnv;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.resources.TaskCpus;
+import org.quorumsgd.platform.resources.TaskCpus;
 
 /**
  * The threads of this JVM on which objectives compute, as many as Spark runs tasks here at once: gradients that are begun early

@@ -13,9 +13,9 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkConf;
 import org.apache.spark.deploy.SparkHadoopUtil;
 import org.apache.spark.util.Utils;
-import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.platform.compat.SparkLine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

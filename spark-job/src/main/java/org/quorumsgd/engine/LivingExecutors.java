@@ -12,7 +12,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.status.api.v1.ExecutorSummary;
 import org.apache.spark.storage.BlockManagerId;
 import org.apache.spark.storage.BlockManagerMaster;
-import org.quorumsgd.resources.GrantedCompute;
+import org.quorumsgd.platform.resources.GrantedCompute;
 import scala.collection.JavaConverters;
 
 /** The executors that Spark can send a task to now; none in local mode. */

@@ -8,7 +8,7 @@ import org.quorumsgd.agent.Place;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.coupling.Coupled;
-import org.quorumsgd.driver.Kernels;
+import org.quorumsgd.platform.driver.Kernels;
 
 /** The one element of an agent's partition: what the last round made of the agent, and where and how fast. */
 public record PlacedResult(RoundResult result, double seconds, Place place) implements Serializable {

@@ -16,7 +16,7 @@ import org.quorumsgd.agent.Place;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.agent.Scores;
-import org.quorumsgd.evaluation.ReportSums;
+import org.quorumsgd.model.evaluation.ReportSums;
 import org.quorumsgd.simulate.Simulation;
 import org.quorumsgd.simulate.SimulationResult;
 import org.quorumsgd.vector.ExactSum;

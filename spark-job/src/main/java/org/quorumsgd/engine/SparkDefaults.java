@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
-import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.platform.compat.SparkLine;
 import org.quorumsgd.vector.Sums;
 
 /** What the engine asks of Spark wherever the user has not said otherwise. */
@@ -32,7 +32,7 @@ public final class SparkDefaults {
             "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
                     + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"
                     + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.quorumsgd.*::*,0.1"
-                    + " -XX:CompileCommand=dontinline,org.quorumsgd.disk.*::*"
+                    + " -XX:CompileCommand=dontinline,org.quorumsgd.platform.disk.*::*"
                     + " -XX:CompileCommand=dontinline,org.quorumsgd.vector.LaneSums::add*";
 
     /** Above this share of the heap, by default 45 %, each new vector makes G1 mark all of it; slices may fill 57 %. */

@@ -17,7 +17,7 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.event.RoundCompleted;
 import org.quorumsgd.event.RunStarted;
 import org.quorumsgd.run.RoundsTable;
-import org.quorumsgd.session.Listening;
+import org.quorumsgd.training.session.Listening;
 
 /**
  * A fit on a thread of its own, which the Python estimators poll for their progress bar and cancel on Ctrl-C. It is public only for

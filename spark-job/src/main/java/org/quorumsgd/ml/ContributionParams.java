@@ -6,8 +6,8 @@ import org.apache.spark.ml.param.IntParam;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.Params;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.compat.PlainParams;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.platform.compat.PlainParams;
 import org.quorumsgd.score.ContributionColumn;
 
 /** The parameters by which an estimator or a model is asked for contributions. */

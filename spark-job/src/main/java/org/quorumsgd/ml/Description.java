@@ -12,8 +12,8 @@ import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.compat.PlainParams;
-import org.quorumsgd.tracking.FitRecord;
+import org.quorumsgd.platform.compat.PlainParams;
+import org.quorumsgd.store.mlflow.FitRecord;
 
 /**
  * The parameter through which Python learns about a model. Spark Connect calls only a fixed list of methods on a model, so its files,

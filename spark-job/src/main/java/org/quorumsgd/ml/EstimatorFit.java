@@ -18,10 +18,10 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.TrainingLoss;
-import org.quorumsgd.plan.Draft;
-import org.quorumsgd.plan.FitRequest;
-import org.quorumsgd.plan.Planner;
 import org.quorumsgd.predict.StageThresholds;
+import org.quorumsgd.training.plan.Draft;
+import org.quorumsgd.training.plan.FitRequest;
+import org.quorumsgd.training.plan.Planner;
 
 /** The {@link Fit} of a classifier or a regressor. */
 final class EstimatorFit {

@@ -14,17 +14,17 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.backend.python.Fingerprint;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.files.SupersededException;
-import org.quorumsgd.files.WriterLock;
-import org.quorumsgd.plan.PlannedRun;
-import org.quorumsgd.plan.Planner;
-import org.quorumsgd.plan.Request;
-import org.quorumsgd.python.Fingerprint;
-import org.quorumsgd.session.GuestTraining;
+import org.quorumsgd.platform.driver.ExitCode;
+import org.quorumsgd.store.RunDirectory;
+import org.quorumsgd.store.SupersededException;
+import org.quorumsgd.store.WriterLock;
+import org.quorumsgd.training.plan.PlannedRun;
+import org.quorumsgd.training.plan.Planner;
+import org.quorumsgd.training.plan.Request;
+import org.quorumsgd.training.session.GuestTraining;
 
 /** One fit of any estimator. It trains as {@code quorum train} does, on a view of the rows that only this fit sees, and then cleans up. */
 final class Fit {

@@ -28,7 +28,7 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Setting;
-import org.quorumsgd.reading.SparkColumn;
+import org.quorumsgd.data.reading.SparkColumn;
 import org.quorumsgd.score.Names;
 import org.quorumsgd.values.ColumnType;
 

@@ -16,7 +16,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Setting;
-import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.data.reading.TaskErrors;
 import org.quorumsgd.score.ImageColumn;
 import org.quorumsgd.score.Names;
 

@@ -17,12 +17,12 @@ import org.apache.spark.ml.param.Params;
 import org.apache.spark.ml.param.StringArrayParam;
 import org.apache.spark.ml.util.DefaultParamsWriter;
 import org.apache.spark.ml.util.MLWriter;
-import org.quorumsgd.compat.PlainParams;
 import org.quorumsgd.config.EstimatorKeys;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.NearestName;
+import org.quorumsgd.platform.compat.PlainParams;
 
 /** The parameters of the estimators: their columns, and the configuration keys under their own names, such as {@code coupling.gain}. */
 final class KeyParams {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
-import org.quorumsgd.disk.TemporaryFile;
+import org.quorumsgd.platform.disk.TemporaryFile;
 
 /** Copies of a run's large files on the driver's disk, which outlast the run's directory. No array could hold the largest. */
 final class LargeFiles {

@@ -14,18 +14,18 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.LostObjectiveException;
-import org.quorumsgd.arrow.ArrowColumns;
+import org.quorumsgd.backend.python.PythonCode;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Setting;
-import org.quorumsgd.files.SupersededException;
-import org.quorumsgd.plan.FitRequest;
-import org.quorumsgd.plan.Request;
-import org.quorumsgd.python.PythonCode;
-import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.data.arrow.ArrowColumns;
+import org.quorumsgd.data.reading.TableOpener;
+import org.quorumsgd.store.SupersededException;
+import org.quorumsgd.training.plan.FitRequest;
+import org.quorumsgd.training.plan.Request;
 
 /** The {@link Fit} of the Python estimator {@code QuorumTorch}, for which alone it is public. */
 public final class PythonFit {

@@ -13,12 +13,12 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.files.HadoopDirectory;
-import org.quorumsgd.model.SavedRun;
-import org.quorumsgd.python.TrainedModule;
-import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.backend.python.TrainedModule;
+import org.quorumsgd.backend.saved.SavedRun;
+import org.quorumsgd.data.reading.TableReading;
 import org.quorumsgd.score.PythonScoring;
-import org.quorumsgd.tracking.FitRecord;
+import org.quorumsgd.store.HadoopDirectory;
+import org.quorumsgd.store.mlflow.FitRecord;
 
 /** A finished run with {@code model.python} in memory, for the Python class {@code QuorumTorchModel}, for which alone it is public. */
 public final class PythonRun {

@@ -17,8 +17,8 @@ import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.model.task.Classification;
 import org.quorumsgd.score.OutputColumns;
-import org.quorumsgd.task.Classification;
 
 /** A classifier that {@link QuorumClassifier} has trained. Predictions are labels as they were in training, with numbers as doubles. Raw
  * predictions are logarithms of probabilities. */

@@ -12,10 +12,10 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.backend.ModelInput;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.model.ModelInput;
+import org.quorumsgd.model.task.Regression;
 import org.quorumsgd.score.OutputColumns;
-import org.quorumsgd.task.Regression;
 import org.quorumsgd.values.ColumnType;
 
 /** A regression model that {@link QuorumRegressor} has trained. */

@@ -15,10 +15,10 @@ import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.TrainingLoss;
-import org.quorumsgd.task.Label;
-import org.quorumsgd.task.Pinball;
-import org.quorumsgd.task.Regression;
-import org.quorumsgd.task.Squared;
+import org.quorumsgd.model.task.Label;
+import org.quorumsgd.model.task.Pinball;
+import org.quorumsgd.model.task.Regression;
+import org.quorumsgd.model.task.Squared;
 
 /**
  * Trains a neural network for regression on a DataFrame:

@@ -11,7 +11,7 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.reading.StructFields;
+import org.quorumsgd.data.reading.StructFields;
 
 /** Finds columns as Spark does, and describes those that models add. */
 final class Schemas {

@@ -8,7 +8,7 @@ import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.files.StagedDirectory;
+import org.quorumsgd.store.StagedDirectory;
 
 /**
  * What {@code overwrite()} does for Quorum's stages. Spark would first delete whatever is at the path; this replaces only a saved stage, and

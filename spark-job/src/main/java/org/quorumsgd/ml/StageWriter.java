@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.function.BiConsumer;
 import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.SparkSession;
-import org.quorumsgd.data.io.Umask;
+import org.quorumsgd.platform.io.Umask;
 
 /** Saves a stage as Spark ML does, but replaces an earlier one through a {@link StageReplacement}. */
 final class StageWriter extends MLWriter {

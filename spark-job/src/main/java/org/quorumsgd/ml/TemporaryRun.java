@@ -11,7 +11,7 @@ import org.apache.spark.SparkContext;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerApplicationEnd;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.files.PrivateDirectory;
+import org.quorumsgd.store.PrivateDirectory;
 import org.slf4j.LoggerFactory;
 
 /** What a fit writes only for itself, with its checkpoints. It is deleted on closing, when the JVM exits, and on a local disk even if the JVM is killed. */

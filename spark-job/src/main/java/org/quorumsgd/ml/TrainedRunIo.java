@@ -10,9 +10,9 @@ import org.apache.spark.ml.util.DefaultParamsReader;
 import org.apache.spark.ml.util.DefaultParamsWriter;
 import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.ml.util.MLWriter;
+import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.files.HadoopDirectory;
-import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.store.HadoopDirectory;
 import scala.Option;
 
 /** Saves models as Spark ML does, parameters in {@code metadata}, and beside them their run, in {@code run}. */

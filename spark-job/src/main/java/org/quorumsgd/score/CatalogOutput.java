@@ -18,11 +18,11 @@ import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.types.DataTypes;
-import org.quorumsgd.compat.Seqs;
-import org.quorumsgd.files.Durable;
-import org.quorumsgd.files.StagedDirectory;
+import org.quorumsgd.platform.compat.Seqs;
 import org.quorumsgd.score.ScoreDestination.Existing;
 import org.quorumsgd.score.TableDirectories.Spec;
+import org.quorumsgd.store.Durable;
+import org.quorumsgd.store.StagedDirectory;
 import scala.Option;
 
 /**

@@ -19,7 +19,7 @@ import org.apache.spark.sql.connector.catalog.V1Table;
 import org.apache.spark.sql.connector.expressions.Transform;
 import org.apache.spark.sql.functions;
 import org.apache.spark.storage.StorageLevel;
-import org.quorumsgd.compat.Catalogs;
+import org.quorumsgd.platform.compat.Catalogs;
 import org.quorumsgd.score.ScoreDestination.Existing;
 import scala.Option;
 

@@ -16,7 +16,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
-import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.predict.Contributions;
 
 /**

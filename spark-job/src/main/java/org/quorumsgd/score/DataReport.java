@@ -11,19 +11,19 @@ import java.util.Optional;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.backend.ModelInput;
+import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.features.Column;
-import org.quorumsgd.features.Column.Status;
-import org.quorumsgd.features.RecordLayout;
-import org.quorumsgd.metric.Metric;
-import org.quorumsgd.model.ModelInput;
-import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.model.features.Column;
+import org.quorumsgd.model.features.Column.Status;
+import org.quorumsgd.model.features.RecordLayout;
+import org.quorumsgd.model.metric.Metric;
+import org.quorumsgd.model.task.Task;
 import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.score.ScoreDestination.Existing;
-import org.quorumsgd.task.Task;
 
 /**
  * How scored rows differ from the training rows, and how the model did on those with a label.

@@ -14,9 +14,9 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogUtils;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.files.StagedDirectory;
 import org.quorumsgd.score.ScoreDestination.Existing;
 import org.quorumsgd.score.ScoreDestination.Partition;
+import org.quorumsgd.store.StagedDirectory;
 import org.slf4j.LoggerFactory;
 
 /** A directory of files, or one partition's directory in it. */

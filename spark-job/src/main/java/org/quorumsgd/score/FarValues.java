@@ -1,6 +1,6 @@
 package org.quorumsgd.score;
 
-import org.quorumsgd.features.Column;
+import org.quorumsgd.model.features.Column;
 
 /** Tells a number that is far from all training values, as after a change of unit, from one that has only moved on. */
 final class FarValues {

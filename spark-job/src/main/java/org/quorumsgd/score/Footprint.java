@@ -29,7 +29,7 @@ import org.apache.spark.sql.execution.datasources.HadoopFsRelation;
 import org.apache.spark.sql.execution.datasources.LogicalRelation;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.execution.datasources.v2.FileTable;
-import org.quorumsgd.compat.Seqs;
+import org.quorumsgd.platform.compat.Seqs;
 
 /** The files and tables that an input or a destination occupies, whatever it is called: by a glob, a link, a table or a view. */
 public final class Footprint {

@@ -24,6 +24,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
@@ -37,10 +38,9 @@ import org.quorumsgd.data.image.ImageFolder;
 import org.quorumsgd.data.image.ImageReading;
 import org.quorumsgd.data.image.ImageSplit;
 import org.quorumsgd.data.image.PackedImages;
-import org.quorumsgd.data.io.Archives;
-import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.model.SavedRun;
-import org.quorumsgd.reading.TableFormats;
+import org.quorumsgd.data.reading.TableFormats;
+import org.quorumsgd.platform.io.Archives;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /** Makes rows of the images that a run's model is applied to, from every form of data that training takes. */
 record ImageRows(SavedRun run, SparkSession session) {

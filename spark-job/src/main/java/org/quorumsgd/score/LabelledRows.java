@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.task.Label;
-import org.quorumsgd.task.RawLabels;
-import org.quorumsgd.task.Targets;
-import org.quorumsgd.task.Task;
+import org.quorumsgd.backend.saved.TrainedModel;
+import org.quorumsgd.model.task.Label;
+import org.quorumsgd.model.task.RawLabels;
+import org.quorumsgd.model.task.Targets;
+import org.quorumsgd.model.task.Task;
 
 /** Evaluates a model on those rows of a partition that have all their labels and a weight above 0, as training's evaluations do. */
 final class LabelledRows {

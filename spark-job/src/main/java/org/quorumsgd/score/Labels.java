@@ -18,7 +18,7 @@ import org.apache.spark.sql.types.TimestampNTZType;
 import org.apache.spark.sql.types.TimestampType;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.table.scan.LabelName;
+import org.quorumsgd.data.table.scan.LabelName;
 
 /**
  * Reads labels of any type as training does: text as it is, and everything else as a number, with booleans as 0 and 1 and dates as days

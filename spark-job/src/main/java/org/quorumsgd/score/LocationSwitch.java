@@ -19,10 +19,10 @@ import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.SerializableConfiguration;
-import org.quorumsgd.files.Durable;
-import org.quorumsgd.files.StagedDirectory;
 import org.quorumsgd.run.Json;
 import org.quorumsgd.score.TableDirectories.Spec;
+import org.quorumsgd.store.Durable;
+import org.quorumsgd.store.StagedDirectory;
 
 /**
  * Replaces directories of a catalog table in one step on any file system. The catalog is pointed at the new files where they were

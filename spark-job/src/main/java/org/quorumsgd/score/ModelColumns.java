@@ -13,13 +13,13 @@ import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.backend.ModelInput;
+import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.RecordLayout;
-import org.quorumsgd.model.ModelInput;
-import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.table.column.FeatureCoder;
-import org.quorumsgd.table.column.NumberStorage;
+import org.quorumsgd.data.table.column.FeatureCoder;
+import org.quorumsgd.data.table.column.NumberStorage;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.features.RecordLayout;
 
 /** The columns that a model reads, and how a task turns their values into the model's record. */
 public record ModelColumns(List<Column> columns, Reader reader) {

@@ -10,10 +10,10 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.unsafe.types.UTF8String;
-import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.task.Classification;
-import org.quorumsgd.task.Regression;
-import org.quorumsgd.task.Task;
+import org.quorumsgd.backend.saved.TrainedModel;
+import org.quorumsgd.model.task.Classification;
+import org.quorumsgd.model.task.Regression;
+import org.quorumsgd.model.task.Task;
 
 /** Writes a network's {@code prediction} and, for a classifier, the {@code probability} of each class. */
 record NetworkScorer(TrainedModel model, Optional<ContributionColumn> contributions) implements Scorer {

@@ -11,7 +11,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
-import org.quorumsgd.files.Durable;
+import org.quorumsgd.store.Durable;
 
 /**
  * A new managed table of plain files in the session catalog, which is written under a temporary name and then renamed. An old table of

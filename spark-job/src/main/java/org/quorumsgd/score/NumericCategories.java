@@ -9,8 +9,8 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.NumericType;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.Spellings;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.features.Spellings;
 
 /** Restores the categories of a column that was text in training and arrives as numbers. */
 public final class NumericCategories {

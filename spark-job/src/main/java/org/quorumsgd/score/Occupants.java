@@ -11,7 +11,7 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.security.AccessControlException;
-import org.quorumsgd.files.StagedDirectory;
+import org.quorumsgd.store.StagedDirectory;
 
 /** Finds what plain files must never replace or be mixed with: runs, Delta, Hudi and Iceberg tables, and the user's own files. */
 record Occupants(FileSystem files) {

@@ -2,8 +2,8 @@ package org.quorumsgd.score;
 
 import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.task.Regression;
+import org.quorumsgd.backend.saved.TrainedModel;
+import org.quorumsgd.model.task.Regression;
 
 /** Computes the columns that scoring adds to a row. */
 @FunctionalInterface
@@ -12,7 +12,7 @@ public interface OutputColumns extends Serializable {
      * Writes the columns' values in Spark SQL's internal form: {@code UTF8String} for text, {@code ArrayData} for an array.
      *
      * @param outputs of the network for this row; the array is used again for the next row
-     * @param base that of the row's {@link org.quorumsgd.features.ExactOffset}, or 0
+     * @param base that of the row's {@link org.quorumsgd.model.features.ExactOffset}, or 0
      * @param values one place for each column
      */
     void write(TrainedModel model, float[] record, float[] outputs, double base, @Nullable Object[] values);

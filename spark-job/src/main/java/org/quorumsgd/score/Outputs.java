@@ -15,7 +15,7 @@ import org.apache.spark.sql.connector.catalog.CatalogPlugin;
 import org.apache.spark.sql.connector.catalog.Identifier;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableCatalog;
-import org.quorumsgd.compat.Catalogs;
+import org.quorumsgd.platform.compat.Catalogs;
 import scala.Option;
 
 /** Finds out which kind of {@link Output} a destination is. */

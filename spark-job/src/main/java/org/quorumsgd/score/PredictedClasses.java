@@ -10,8 +10,8 @@ import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.python.PythonModel;
-import org.quorumsgd.python.TrainedModule;
+import org.quorumsgd.backend.python.PythonModel;
+import org.quorumsgd.backend.python.TrainedModule;
 
 /**
  * Compares a PyTorch classifier's predictions with labels: numbers and booleans with its scores, and texts with the name of its class.

@@ -9,7 +9,7 @@ import org.apache.spark.sql.catalyst.expressions.JoinedRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.python.Predictions;
+import org.quorumsgd.backend.python.Predictions;
 import org.quorumsgd.score.ScoredRows.Source;
 
 /**

@@ -13,13 +13,13 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.backend.python.Predictions;
+import org.quorumsgd.backend.python.TrainedModule;
+import org.quorumsgd.backend.saved.SavedRun;
+import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.model.SavedRun;
-import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.python.Predictions;
-import org.quorumsgd.python.TrainedModule;
-import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.data.reading.TableReading;
 
 /** Applies the model of a run with {@code model.python} to rows. */
 public final class PythonScoring implements Scorer {

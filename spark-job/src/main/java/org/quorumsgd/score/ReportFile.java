@@ -10,8 +10,8 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.driver.OutputPlace;
-import org.quorumsgd.files.TextFile;
+import org.quorumsgd.platform.driver.OutputPlace;
+import org.quorumsgd.store.TextFile;
 
 /** The file of {@code score --report}. */
 public record ReportFile(Path path, Configuration hadoop) {

@@ -15,9 +15,9 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.compat.Seqs;
-import org.quorumsgd.compat.SparkLine;
-import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.backend.saved.TrainedModel;
+import org.quorumsgd.platform.compat.Seqs;
+import org.quorumsgd.platform.compat.SparkLine;
 
 /**
  * Adds a model's predictions to a DataFrame, for {@code score} and {@code transform} alike. As with {@code withColumn}, the other columns

@@ -25,22 +25,22 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
-import org.quorumsgd.arrow.ArrowTable;
+import org.quorumsgd.backend.python.TrainedModule;
+import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.data.arrow.ArrowTable;
 import org.quorumsgd.data.image.FoundImages;
-import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.model.SavedRun;
-import org.quorumsgd.python.TrainedModule;
-import org.quorumsgd.reading.OpenedTable;
-import org.quorumsgd.reading.StructFields;
-import org.quorumsgd.reading.TableOpener;
-import org.quorumsgd.reading.TaskErrors;
-import org.quorumsgd.table.TableData;
-import org.quorumsgd.table.partition.TablePartitioner;
-import org.quorumsgd.task.Task;
+import org.quorumsgd.data.reading.OpenedTable;
+import org.quorumsgd.data.reading.StructFields;
+import org.quorumsgd.data.reading.TableOpener;
+import org.quorumsgd.data.reading.TaskErrors;
+import org.quorumsgd.data.table.TableData;
+import org.quorumsgd.data.table.partition.TablePartitioner;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.task.Task;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /** Finds the rows that a finished run's model is applied to. */
 public record RunRows(SavedRun run) {

@@ -13,8 +13,8 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.driver.OutputPlace;
-import org.quorumsgd.files.UnwrittenException;
+import org.quorumsgd.platform.driver.OutputPlace;
+import org.quorumsgd.store.UnwrittenException;
 
 /**
  * Where scored rows are written. They are computed in a hidden place and published when they are complete.

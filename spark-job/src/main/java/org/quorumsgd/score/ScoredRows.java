@@ -15,10 +15,10 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.engine.AssignedGpu;
-import org.quorumsgd.features.ExactOffset;
-import org.quorumsgd.learning.NetworkComputation;
-import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.model.features.ExactOffset;
+import org.quorumsgd.model.learning.NetworkComputation;
 import org.quorumsgd.predict.RowModel;
 
 /** The rows of one partition with a model's predictions, computed batch by batch. The network is opened once, for the first batch. */

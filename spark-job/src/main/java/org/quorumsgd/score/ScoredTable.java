@@ -9,8 +9,8 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
+import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.model.TrainedModel;
 
 /** Rows with the predictions of a model of any kind. Nothing is computed before they are used. */
 public final class ScoredTable {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.StructField;
-import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.backend.saved.TrainedModel;
 
 /** The part of a {@link ScoredTable} that depends on the kind of model. */
 interface Scorer {

@@ -12,7 +12,7 @@ import org.apache.spark.sql.catalyst.plans.physical.Partitioning;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.types.DataType;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.compat.Seqs;
+import org.quorumsgd.platform.compat.Seqs;
 import scala.collection.Seq;
 
 /** The physical operator of a {@link ScoringPlan}. Rows stay in their partitions and in their order. */

@@ -5,7 +5,7 @@ import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.backend.saved.TrainedModel;
 
 /**
  * What a task needs to score its rows.

@@ -11,7 +11,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.SparkStrategy;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.compat.Seqs;
+import org.quorumsgd.platform.compat.Seqs;
 import scala.Option;
 import scala.collection.Seq;
 

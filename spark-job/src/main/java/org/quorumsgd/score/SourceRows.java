@@ -14,11 +14,11 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.data.image.ImageSamples;
 import org.quorumsgd.data.image.ImageSource;
 import org.quorumsgd.data.image.PixelType;
 import org.quorumsgd.data.image.RowConsumer;
+import org.quorumsgd.platform.compat.Seqs;
 
 /** Turns the rows of image sources into a table of their number, label and pixels, and of their path where there is one. */
 final class SourceRows {

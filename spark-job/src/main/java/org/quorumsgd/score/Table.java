@@ -8,10 +8,10 @@ import org.apache.spark.sql.RuntimeConfig;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Quirk;
-import org.quorumsgd.reading.NewRows;
-import org.quorumsgd.reading.OpenedTable;
-import org.quorumsgd.reading.TableFormats;
-import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.data.reading.NewRows;
+import org.quorumsgd.data.reading.OpenedTable;
+import org.quorumsgd.data.reading.TableFormats;
+import org.quorumsgd.data.reading.TableReading;
 
 /**
  * Rows by a name, as people give it: {@code scores.parquet}, {@code ./scores}, {@code s3a://bucket/scores}, or {@code sales.scores}, a

@@ -1,6 +1,6 @@
 package org.quorumsgd.score;
 
-import static org.quorumsgd.compat.SparkLine.tryCast;
+import static org.quorumsgd.platform.compat.SparkLine.tryCast;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +23,7 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.reading.SparkColumn;
+import org.quorumsgd.data.reading.SparkColumn;
 import org.quorumsgd.score.ScoreDestination.Partition;
 import org.quorumsgd.values.ColumnType;
 

@@ -10,8 +10,8 @@ import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
 import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
-import org.quorumsgd.compat.Seqs;
-import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.platform.compat.Seqs;
+import org.quorumsgd.platform.compat.SparkLine;
 import scala.Option;
 import scala.collection.immutable.Map$;
 

@@ -10,15 +10,15 @@ import java.util.TreeMap;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.features.Column;
-import org.quorumsgd.features.Column.Status;
-import org.quorumsgd.features.ColumnCells;
-import org.quorumsgd.features.ColumnValues;
-import org.quorumsgd.features.RecordLayout;
-import org.quorumsgd.model.ModelInput;
-import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.task.Regression;
-import org.quorumsgd.task.Task;
+import org.quorumsgd.backend.ModelInput;
+import org.quorumsgd.backend.saved.TrainedModel;
+import org.quorumsgd.model.features.Column;
+import org.quorumsgd.model.features.Column.Status;
+import org.quorumsgd.model.features.ColumnCells;
+import org.quorumsgd.model.features.ColumnValues;
+import org.quorumsgd.model.features.RecordLayout;
+import org.quorumsgd.model.task.Regression;
+import org.quorumsgd.model.task.Task;
 
 /** The counts behind the data report and the metrics, of one partition or of several. */
 final class Tally implements Serializable {

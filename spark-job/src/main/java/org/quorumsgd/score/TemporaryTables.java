@@ -7,7 +7,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.TableIdentifier;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
-import org.quorumsgd.compat.Seqs;
+import org.quorumsgd.platform.compat.Seqs;
 import org.slf4j.LoggerFactory;
 
 /**

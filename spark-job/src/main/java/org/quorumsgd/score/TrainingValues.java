@@ -9,20 +9,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
+import org.quorumsgd.backend.python.TrainedModule;
+import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
-import org.quorumsgd.features.BinnedNumber;
-import org.quorumsgd.features.Column;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.RecordLayout;
-import org.quorumsgd.features.Transform;
-import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.data.table.scan.CodeDetection;
+import org.quorumsgd.model.features.BinnedNumber;
+import org.quorumsgd.model.features.Column;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.features.RecordLayout;
+import org.quorumsgd.model.features.Transform;
 import org.quorumsgd.predict.Background;
-import org.quorumsgd.python.TrainedModule;
 import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.run.MissingShares;
-import org.quorumsgd.table.scan.CodeDetection;
 
 /**
  * What a run knows of its training values beside its preprocessing.

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.quorumsgd.features.Column;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.RecordLayout;
-import org.quorumsgd.features.Transform;
+import org.quorumsgd.model.features.Column;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.features.RecordLayout;
+import org.quorumsgd.model.features.Transform;
 import org.quorumsgd.report.Digits;
 import org.quorumsgd.run.HeldOutProfile;
 

@@ -2,7 +2,7 @@ package org.quorumsgd.ui;
 
 import org.apache.spark.ui.SparkUI;
 import org.apache.spark.ui.SparkUITab;
-import org.quorumsgd.compat.SparkWeb;
+import org.quorumsgd.platform.compat.SparkWeb;
 
 /** The tab: the page of a batch, a list of runs, a page a run, and a page of several runs side by side. */
 final class QuorumTab extends SparkUITab {

@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 import org.apache.spark.util.kvstore.KVIndex;
 import org.quorumsgd.event.RoundCompleted;
-import org.quorumsgd.page.AlarmRules;
-import org.quorumsgd.page.KeptRounds;
-import org.quorumsgd.page.LayerSeries;
+import org.quorumsgd.report.page.AlarmRules;
+import org.quorumsgd.report.page.KeptRounds;
+import org.quorumsgd.report.page.LayerSeries;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.RoundsTable;
 

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.page.Alarm;
-import org.quorumsgd.page.KeptRounds;
-import org.quorumsgd.page.LayerSeries;
-import org.quorumsgd.page.OwnSeries;
+import org.quorumsgd.report.page.Alarm;
+import org.quorumsgd.report.page.KeptRounds;
+import org.quorumsgd.report.page.LayerSeries;
+import org.quorumsgd.report.page.OwnSeries;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.Json;
 

@@ -27,9 +27,9 @@ import org.quorumsgd.event.RunForecast;
 import org.quorumsgd.event.RunStarted;
 import org.quorumsgd.event.RunSummarized;
 import org.quorumsgd.event.RunWarned;
-import org.quorumsgd.page.Alarm;
-import org.quorumsgd.page.AlarmRules;
-import org.quorumsgd.page.KeptRounds;
+import org.quorumsgd.report.page.Alarm;
+import org.quorumsgd.report.page.AlarmRules;
+import org.quorumsgd.report.page.KeptRounds;
 import scala.collection.JavaConverters;
 
 /**

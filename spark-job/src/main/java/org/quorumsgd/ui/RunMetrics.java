@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.page.Alarm;
+import org.quorumsgd.report.page.Alarm;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.RoundsTable;
 import org.slf4j.Logger;

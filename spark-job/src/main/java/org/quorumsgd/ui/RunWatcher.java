@@ -1,6 +1,6 @@
 package org.quorumsgd.ui;
 
-import org.quorumsgd.page.Alarm;
+import org.quorumsgd.report.page.Alarm;
 
 /** Who is told of runs while they go on. Called from the listener's one thread. */
 interface RunWatcher {

@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.compat.WebResource;
-import org.quorumsgd.page.PageFile;
+import org.quorumsgd.platform.compat.WebResource;
+import org.quorumsgd.report.page.PageFile;
 
 /**
  * Data and files of the tab's pages; GET only, for YARN's proxy passes nothing else. Serves its files itself: Spark's own handler

@@ -17,8 +17,8 @@ import org.apache.parquet.schema.MessageTypeParser;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.torch.Scripts;
+import org.quorumsgd.backend.torch.Scripts;
+import org.quorumsgd.platform.driver.ExitCode;
 
 /** Whatever is wrong with the input: exit code 2, one line a problem, and nothing written. */
 final class BadInputTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.driver.ExitCode;
 
 final class CheckCommandTest {
     @TempDir

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.OrderTable;
 import org.quorumsgd.run.RoundsTable;

@@ -3,7 +3,7 @@ package org.quorumsgd.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.driver.ExitCode;
 
 /** A small PyTorch model that is trained and scored in this JVM, as the reference for the same commands on a cluster. */
 public record ClusterModule(Path directory) {

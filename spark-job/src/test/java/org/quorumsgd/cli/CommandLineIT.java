@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.driver.ExitCode;
 
 /** What {@code bin/quorum} prints and how it ends, as a scheduler sees it. */
 @Tag("cluster")

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.files.OwnEntries;
-import org.quorumsgd.session.SparkContexts;
+import org.quorumsgd.platform.driver.ExitCode;
+import org.quorumsgd.store.OwnEntries;
+import org.quorumsgd.training.session.SparkContexts;
 
 /**
  * Crosses the commands that read runs with every {@link KindOfRun}, and executes the notebooks and the commands that they suggest. The tests that

@@ -15,11 +15,11 @@ import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.task.Classification;
+import org.quorumsgd.model.task.Regression;
+import org.quorumsgd.model.task.Task;
 import org.quorumsgd.run.DeliveredModel;
-import org.quorumsgd.task.Classification;
-import org.quorumsgd.task.Regression;
-import org.quorumsgd.task.Task;
 
 @Tag("slow")
 final class FinalTrainingTest {

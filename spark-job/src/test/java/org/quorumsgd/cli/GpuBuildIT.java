@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.driver.ExitCode;
 
 /**
  * The GPU build with the archive of CUDA's libraries, on a machine that has neither cuDNN nor NVIDIA's driver. It needs micromamba and 12 GB

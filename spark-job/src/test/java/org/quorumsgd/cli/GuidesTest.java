@@ -35,7 +35,7 @@ final class GuidesTest {
 
     @Test
     void aTorchScriptIsTrainedAndScored() throws IOException {
-        Files.copy(Path.of("src/test/resources/org/quorumsgd/torch/mlp.pt"), work.resolve("net.pt"));
+        Files.copy(Path.of("src/test/resources/org/quorumsgd/backend/torch/mlp.pt"), work.resolve("net.pt"));
         follow("guide-torchscript.md");
         assertThat(new RunFiles(work.resolve("runs/torch")).summary().testError())
                 .isLessThan(0.2);

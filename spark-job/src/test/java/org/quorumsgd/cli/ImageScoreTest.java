@@ -26,16 +26,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.backend.saved.SavedRun;
+import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.model.SavedRun;
-import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.plan.DataSource;
-import org.quorumsgd.plan.Planner;
-import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.data.reading.TaskErrors;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.score.RunRows;
 import org.quorumsgd.score.ScoredTable;
 import org.quorumsgd.score.Table;
+import org.quorumsgd.training.plan.DataSource;
+import org.quorumsgd.training.plan.Planner;
 
 /** {@code score} takes images in every form that training takes, and predicts the same for each form. */
 @Tag("native")

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.quorumsgd.compat.SparkLine;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.compat.SparkLine;
+import org.quorumsgd.platform.driver.ExitCode;
 
 /** A process started from the repository or its embedded Spark; neither it nor its children outlive the test. */
 public final class JobProcess implements AutoCloseable {

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.faults.Footprint;
+import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.ui.Chromium;
 
 /**

@@ -15,8 +15,8 @@ import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.files.WriterLock;
+import org.quorumsgd.platform.driver.ExitCode;
+import org.quorumsgd.store.WriterLock;
 
 /** {@code batch --date}: one batch a night, compared with the night before, and somebody is told. */
 final class NightlyBatchTest {

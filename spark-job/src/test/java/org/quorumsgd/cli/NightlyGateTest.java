@@ -18,8 +18,8 @@ import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.data.reading.TableReading;
 import org.quorumsgd.predict.TableModel;
-import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.values.ColumnType;
 
 /** A spoilt night fails, and one name stays on the last good model. */

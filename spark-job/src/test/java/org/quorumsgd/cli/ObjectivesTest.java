@@ -35,12 +35,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.TrainingLoss;
-import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.ml.QuorumClassificationModel;
 import org.quorumsgd.ml.QuorumRegressionModel;
+import org.quorumsgd.model.features.Preprocessing;
+import org.quorumsgd.model.task.Classification;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Summary;
-import org.quorumsgd.task.Classification;
 
 /** Every loss and every role of a column, through training, {@code score}, {@code transform} and the served model. */
 @Tag("slow")

@@ -26,7 +26,7 @@ final class OneHashIT {
 
     /** Vectors become the processor's instructions only in optimised code, so the run waits for the compiler to optimise the kernels. */
     private static final String OPTIMISED = SparkDefaults.OPTIMIZES_LATE
-            + " -XX:CompileCommand=BackgroundCompilation,org.quorumsgd.cpu.*::*,false -XX:+UseSerialGC";
+            + " -XX:CompileCommand=BackgroundCompilation,org.quorumsgd.backend.cpu.*::*,false -XX:+UseSerialGC";
 
     private static final int EMULATION_MINUTES = 40;
 

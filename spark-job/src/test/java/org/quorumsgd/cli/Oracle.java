@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.run.QuorumHash;
-import org.quorumsgd.session.SingleThreadRun;
+import org.quorumsgd.training.session.SingleThreadRun;
 
 /** A run of a configuration without Spark: all agents in one thread of this JVM. */
 public final class Oracle {

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.Kernels;
+import org.quorumsgd.platform.driver.Kernels;
 
 /** A run that an earlier version started on another kind of processor is resumed here. */
 final class OtherProcessorTest {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.RuleSettings;
-import org.quorumsgd.driver.Versions;
+import org.quorumsgd.platform.driver.Versions;
 import org.quorumsgd.quorum.LowPassFilter;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.rule.CouplingRule;

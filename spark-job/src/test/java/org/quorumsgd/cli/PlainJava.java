@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.quorumsgd.driver.Platform;
+import org.quorumsgd.platform.driver.Platform;
 
 /** Runs several commands in one new JVM, which has only Spark and one of Quorum's jars on its class path. */
 final class PlainJava {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.driver.ExitCode;
 
 /** What a command logs under spark-submit if nobody has configured logging. */
 @Tag("cluster")

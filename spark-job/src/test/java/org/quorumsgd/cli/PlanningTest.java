@@ -18,10 +18,10 @@ import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Setting;
-import org.quorumsgd.plan.DataSource;
-import org.quorumsgd.plan.Draft;
-import org.quorumsgd.plan.FitRequest;
-import org.quorumsgd.plan.Planner;
+import org.quorumsgd.training.plan.DataSource;
+import org.quorumsgd.training.plan.Draft;
+import org.quorumsgd.training.plan.FitRequest;
+import org.quorumsgd.training.plan.Planner;
 
 /** The entry points share one planner. */
 final class PlanningTest {

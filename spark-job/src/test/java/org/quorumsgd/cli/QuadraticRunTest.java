@@ -17,8 +17,8 @@ import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.Summary;
-import org.quorumsgd.workload.QuadraticPrediction;
-import org.quorumsgd.workload.QuadraticWorkload;
+import org.quorumsgd.training.workload.QuadraticPrediction;
+import org.quorumsgd.training.workload.QuadraticWorkload;
 
 final class QuadraticRunTest {
     private static final String CONFIGURATION = """

@@ -20,7 +20,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.ui.Chromium;
 
 /** The tab of a real run, live behind a base path and then in the History Server; screenshots in target/screenshots. */

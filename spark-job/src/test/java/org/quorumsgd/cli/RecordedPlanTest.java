@@ -23,11 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.plan.PlannedRun;
-import org.quorumsgd.plan.Request;
-import org.quorumsgd.session.RunConsole;
-import org.quorumsgd.session.SparkApplication;
-import org.quorumsgd.session.SparkContexts;
+import org.quorumsgd.training.plan.PlannedRun;
+import org.quorumsgd.training.plan.Request;
+import org.quorumsgd.training.session.RunConsole;
+import org.quorumsgd.training.session.SparkApplication;
+import org.quorumsgd.training.session.SparkContexts;
 import sun.misc.Signal;
 
 /** A run that has begun goes on with what it has recorded, whatever would be chosen today. */

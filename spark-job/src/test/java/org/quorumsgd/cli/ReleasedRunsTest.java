@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.model.features.Preprocessing;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Summary;
 

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.backend.torch.Scripts;
+import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.run.AgentsTable;
-import org.quorumsgd.torch.Scripts;
 import org.quorumsgd.vector.Slices;
 
 /** One configuration and seed give one quorum, wherever the agents live and whatever happens to them there. */

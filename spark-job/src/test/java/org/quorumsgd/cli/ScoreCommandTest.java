@@ -26,11 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.nd4j.linalg.activations.Activation;
-import org.quorumsgd.model.OnnxRuntime;
+import org.quorumsgd.backend.saved.OnnxRuntime;
+import org.quorumsgd.backend.torch.Scripts;
+import org.quorumsgd.data.table.Customers;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.score.Table;
-import org.quorumsgd.table.Customers;
-import org.quorumsgd.torch.Scripts;
 
 /** Finished runs applied to rows by the command, from their directories alone. */
 final class ScoreCommandTest {

@@ -9,9 +9,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.backend.torch.Scripts;
 import org.quorumsgd.run.LayersTable;
 import org.quorumsgd.run.QuorumHash;
-import org.quorumsgd.torch.Scripts;
 
 /** A module of PyTorch, given as a file and trained on digits. */
 @Tag("native")

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.platform.compat.SparkLine;
 
 /** The classes of Spark and of the job as {@code bin/share-classes} has laid them out: processes that map them start with half the processor time. */
 public final class SharedClasses {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.run.CurvesTable;
 import org.quorumsgd.run.DensityTable;
 import org.quorumsgd.run.Manifest;

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.files.WriterLock;
+import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.store.RunDirectory;
+import org.quorumsgd.store.WriterLock;
 
 /** A driver is stopped at a seeded moment, its retry finishes the run, and the driver wakes up. The run spends most of its time on writes. */
 @Tag("cluster")

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.data.table.Customers;
+import org.quorumsgd.data.table.FolderCatalog;
+import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
-import org.quorumsgd.table.Customers;
-import org.quorumsgd.table.FolderCatalog;
 
 /** Whole runs on tables, from file to model. */
 @Tag("slow")

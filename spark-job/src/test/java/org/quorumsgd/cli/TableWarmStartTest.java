@@ -18,16 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.backend.saved.SavedRun;
+import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.dl4j.Dl4jAcceleration;
 import org.quorumsgd.dl4j.NetworkSettings;
 import org.quorumsgd.dl4j.Networks;
-import org.quorumsgd.features.Column;
-import org.quorumsgd.model.SavedRun;
-import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.model.features.Column;
+import org.quorumsgd.model.task.Regression;
+import org.quorumsgd.model.task.Squared;
 import org.quorumsgd.run.RunStatus;
-import org.quorumsgd.task.Regression;
-import org.quorumsgd.task.Squared;
 
 /**
  * Warm starts on a table that has changed. Version 0.1 wrote the fixtures: the run {@code first} on the cities Graz, Oslo and Riga, and the

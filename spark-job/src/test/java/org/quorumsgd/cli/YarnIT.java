@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.run.RunStatus;
 
 /** Runs on YARN and HDFS: their bits, their exit codes in both deploy modes, containers that are lost, GPUs that are asked for. */

@@ -12,9 +12,9 @@ import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.backend.saved.NativeBackends;
 import org.quorumsgd.config.Backend;
 import org.quorumsgd.data.image.ImageShape;
-import org.quorumsgd.model.NativeBackends;
 
 @Tag("native")
 class Dl4jAccelerationTest {

@@ -10,7 +10,7 @@ import org.quorumsgd.data.image.ImageSource;
 import org.quorumsgd.data.image.PixelType;
 import org.quorumsgd.data.image.RowConsumer;
 import org.quorumsgd.data.image.SplitSettings;
-import org.quorumsgd.data.io.DataFile;
+import org.quorumsgd.platform.io.DataFile;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.nd4j.linalg.api.buffer.DataType;
 import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.data.image.ImageShape;
-import org.quorumsgd.network.NetworkSize;
+import org.quorumsgd.model.network.NetworkSize;
 
 @Tag("native")
 class NetworkMemoryTest {

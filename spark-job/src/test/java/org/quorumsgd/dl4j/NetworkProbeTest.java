@@ -21,7 +21,7 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.learning.AveragingComputation;
+import org.quorumsgd.model.learning.AveragingComputation;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 

@@ -13,9 +13,9 @@ import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.image.Augmentation;
 import org.quorumsgd.data.image.DealtImages;
 import org.quorumsgd.data.image.Normalisation;
-import org.quorumsgd.learning.LearningProblem;
+import org.quorumsgd.model.learning.LearningProblem;
+import org.quorumsgd.model.task.CrossEntropy;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.task.CrossEntropy;
 import org.quorumsgd.vector.Vector;
 
 /** A Deeplearning4j network on images, put together as a run does it, with everything that it is made of at hand. */

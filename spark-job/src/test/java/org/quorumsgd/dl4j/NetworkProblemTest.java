@@ -46,7 +46,7 @@ import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.coupling.ElasticPull;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.image.ImageSamples;
-import org.quorumsgd.task.CrossEntropy;
+import org.quorumsgd.model.task.CrossEntropy;
 import org.quorumsgd.vector.Vector;
 
 @Tag("native")

@@ -2,9 +2,9 @@ package org.quorumsgd.dl4j;
 
 import java.util.List;
 import org.quorumsgd.data.image.ImageShape;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.task.CrossEntropy;
-import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.task.CrossEntropy;
+import org.quorumsgd.model.task.NetworkLoss;
 
 /** The settings that all presets have. */
 public record NetworkSettings(ImageShape input, NetworkLoss loss, double dropout, double l2) {

@@ -3,8 +3,8 @@ package org.quorumsgd.dl4j;
 import java.util.List;
 import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.quorumsgd.data.image.ImageShape;
-import org.quorumsgd.network.Architecture;
-import org.quorumsgd.network.Presets;
+import org.quorumsgd.model.network.Architecture;
+import org.quorumsgd.model.network.Presets;
 
 /** The presets as Deeplearning4j's configurations, for tests. */
 public final class Networks {

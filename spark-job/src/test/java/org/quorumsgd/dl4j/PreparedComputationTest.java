@@ -37,12 +37,12 @@ import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.data.image.ImageShape;
-import org.quorumsgd.learning.ExampleBatch;
-import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.model.learning.ExampleBatch;
+import org.quorumsgd.model.learning.NetworkComputation;
+import org.quorumsgd.model.task.CrossEntropy;
+import org.quorumsgd.model.task.NetworkLoss;
+import org.quorumsgd.model.task.Squared;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.task.CrossEntropy;
-import org.quorumsgd.task.NetworkLoss;
-import org.quorumsgd.task.Squared;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 

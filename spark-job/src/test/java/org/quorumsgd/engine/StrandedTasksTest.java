@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.Problem;
-import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.coupling.Coupled;
+import org.quorumsgd.platform.compat.Seqs;
 import scala.Tuple2;
 import scala.reflect.ClassTag$;
 

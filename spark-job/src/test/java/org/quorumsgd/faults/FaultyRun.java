@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.quorumsgd.cli.InProcess;
 import org.quorumsgd.cli.JobProcess;
 import org.quorumsgd.cli.RunFiles;
-import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.RoundsTable;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.session.GuestTraining;
+import org.quorumsgd.training.session.GuestTraining;
 
 /** {@code fit} in a session that has settings, a job group and views of its own. */
 @Timeout(300)

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.model.SavedRun;
 
 /** The estimators on the columns and labels that the command line takes. */
 @Tag("slow")

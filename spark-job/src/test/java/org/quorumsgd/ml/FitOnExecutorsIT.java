@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.JobProcess;
 import org.quorumsgd.cli.RunFiles;
 import org.quorumsgd.cli.SharedClasses;
-import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.platform.compat.SparkLine;
 import org.quorumsgd.run.AgentsTable;
 
 /** Spark's real scheduling of GPUs under {@code fit} and {@code transform}. There is no GPU behind the addresses. Also decommissioning under {@code fit}. */

@@ -11,7 +11,7 @@ import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerTaskStart;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.platform.resources.ClusterSize;
 
 /** A user's program whose session starts with one executor, may grow to four, and ends once it has shrunk again. */
 public final class GrowingFitProgram {

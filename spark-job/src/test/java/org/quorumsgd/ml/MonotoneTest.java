@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorumsgd.data.table.LocalSession;
 import org.quorumsgd.predict.Prediction;
 import org.quorumsgd.predict.TableModel;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.table.LocalSession;
 
 /** Constraints hold although the labels contradict them in places. */
 final class MonotoneTest {

@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.learning.NetworkComputation;
-import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.data.table.LocalSession;
+import org.quorumsgd.model.learning.NetworkComputation;
 import org.quorumsgd.predict.Background;
 import org.quorumsgd.predict.Contributions;
 import org.quorumsgd.predict.Prediction;
 import org.quorumsgd.predict.TableModel;
-import org.quorumsgd.table.LocalSession;
 
 /** A fitted model without Spark, and its contributions. */
 final class ServedInJavaTest {

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.data.table.LocalSession;
 import org.quorumsgd.predict.Contributions;
 import org.quorumsgd.predict.TableModel;
-import org.quorumsgd.table.LocalSession;
 
 /** A few unusual rows decide neither about forecasts nor about contributions. */
 @Tag("slow")

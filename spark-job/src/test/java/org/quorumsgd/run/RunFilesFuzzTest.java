@@ -13,9 +13,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.export.Export;
-import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.fuzz.Fuzzing;
+import org.quorumsgd.report.export.Export;
+import org.quorumsgd.store.HadoopDirectory;
 
 /** Damaged files of a run directory are read or refused; what is read means the same when it is written again. */
 class RunFilesFuzzTest {

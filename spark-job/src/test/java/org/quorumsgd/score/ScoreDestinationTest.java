@@ -34,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.files.HaltingFileSystem;
-import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.data.reading.TaskErrors;
+import org.quorumsgd.store.HaltingFileSystem;
 
 /** Writing scores loses neither old scores nor anything else. */
 @Tag("slow")

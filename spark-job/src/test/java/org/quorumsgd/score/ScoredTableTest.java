@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.backend.saved.SavedRun;
 
 /** The counts of the data report, and labels of every type. */
 final class ScoredTableTest {

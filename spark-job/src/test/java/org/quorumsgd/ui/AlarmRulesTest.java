@@ -16,9 +16,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.quorumsgd.page.Alarm;
-import org.quorumsgd.page.AlarmRules;
-import org.quorumsgd.page.LayerSeries;
+import org.quorumsgd.report.page.Alarm;
+import org.quorumsgd.report.page.AlarmRules;
+import org.quorumsgd.report.page.LayerSeries;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.RoundsTable;
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.quorumsgd.event.AgentsLate;
 import org.quorumsgd.event.RunEnded;
 import org.quorumsgd.event.RunForecast;
-import org.quorumsgd.page.Alarm;
+import org.quorumsgd.report.page.Alarm;
 import org.quorumsgd.run.RoundsTable;
 
 /** The plugin in a real Spark application: metrics, alarms, times of real jobs, and what the servlet refuses. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.event.RoundCompleted;
 import org.quorumsgd.event.RunEnded;
-import org.quorumsgd.page.PageFile;
+import org.quorumsgd.report.page.PageFile;
 import org.quorumsgd.run.RoundsTable;
 
 final class RunListenerTest {

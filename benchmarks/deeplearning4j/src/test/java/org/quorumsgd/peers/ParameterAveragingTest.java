@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.dl4j.Dl4jLayers;
-import org.quorumsgd.network.Presets;
-import org.quorumsgd.task.CrossEntropy;
+import org.quorumsgd.model.network.Presets;
+import org.quorumsgd.model.task.CrossEntropy;
 
 @Tag("long")
 final class ParameterAveragingTest {

@@ -4,12 +4,12 @@ import org.apache.commons.rng.UniformRandomProvider;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.learning.ExampleBatch;
-import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.learning.ExampleBatch;
+import org.quorumsgd.model.learning.NetworkComputation;
+import org.quorumsgd.model.task.CrossEntropy;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.task.CrossEntropy;
 import org.quorumsgd.vector.Vector;
 
 /**

@@ -9,14 +9,14 @@ import java.util.concurrent.Future;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.quorumsgd.backend.torch.TorchGradientLoop;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.dl4j.GradientLoop;
-import org.quorumsgd.torch.TorchGradientLoop;
-import org.quorumsgd.workload.ImageWorkload;
-import org.quorumsgd.workload.NoiseWorkload;
+import org.quorumsgd.training.workload.ImageWorkload;
+import org.quorumsgd.training.workload.NoiseWorkload;
 
 /** The gradient of a network in one thread for each agent, without Spark or coupling. The amount is steps, and the result images per second. */
 final class BareLoopContender implements Contender {

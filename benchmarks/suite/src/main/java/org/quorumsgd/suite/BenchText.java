@@ -6,9 +6,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.quorumsgd.batch.TextTable;
 import org.quorumsgd.bench.BenchReport;
 import org.quorumsgd.bench.Comparison;
+import org.quorumsgd.training.batch.TextTable;
 
 /** A benchmark's results for a reader. */
 record BenchText(BenchReport report) {

@@ -16,11 +16,11 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.engine.JobLabels;
-import org.quorumsgd.experiment.Experiment;
-import org.quorumsgd.preflight.ChosenPlacement;
-import org.quorumsgd.session.Ensembles;
-import org.quorumsgd.session.Exchange;
-import org.quorumsgd.workload.NoiseWorkload;
+import org.quorumsgd.training.experiment.Experiment;
+import org.quorumsgd.training.preflight.ChosenPlacement;
+import org.quorumsgd.training.session.Ensembles;
+import org.quorumsgd.training.session.Exchange;
+import org.quorumsgd.training.workload.NoiseWorkload;
 
 /**
  * Rounds of QSGD on the noisy quadratic. The amount says which of {@link ExchangeComparison#CASES}; the answer is the median of a

@@ -14,13 +14,13 @@ import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.ensemble.TrainingLoop;
-import org.quorumsgd.experiment.Experiment;
-import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.run.RunIds;
-import org.quorumsgd.session.Ensembles;
-import org.quorumsgd.session.Exchange;
-import org.quorumsgd.workload.LoadedWorkload;
-import org.quorumsgd.workload.Workload;
+import org.quorumsgd.training.experiment.Experiment;
+import org.quorumsgd.training.preflight.ChosenPlacement;
+import org.quorumsgd.training.session.Ensembles;
+import org.quorumsgd.training.session.Exchange;
+import org.quorumsgd.training.workload.LoadedWorkload;
+import org.quorumsgd.training.workload.Workload;
 
 /** Rounds of the whole Spark job, put together as for a run; the amount is rounds, and the result images per second. */
 public final class JobContender implements Contender {

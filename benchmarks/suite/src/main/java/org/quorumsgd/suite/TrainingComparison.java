@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.quorumsgd.bench.Comparison;
 import org.quorumsgd.bench.Entrant;
 import org.quorumsgd.bench.Launcher;
-import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
@@ -21,7 +20,8 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.engine.SparkDefaults;
-import org.quorumsgd.workload.NoiseWorkload;
+import org.quorumsgd.platform.compat.SparkLine;
+import org.quorumsgd.training.workload.NoiseWorkload;
 
 /** The Spark job beside the bare gradient loop, libtorch and Deeplearning4j's own training, all with one network. */
 public final class TrainingComparison {

@@ -9,9 +9,9 @@ import org.apache.commons.rng.sampling.PermutationSampler;
 import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.BatchSampler;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.model.learning.BatchSampler;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataProblems;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 

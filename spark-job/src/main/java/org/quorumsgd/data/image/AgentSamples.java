@@ -1,6 +1,6 @@
 package org.quorumsgd.data.image;
 
-import org.quorumsgd.data.BatchSampler;
+import org.quorumsgd.model.learning.BatchSampler;
 
 /**
  * What one agent holds in memory.

@@ -3,11 +3,11 @@ package org.quorumsgd.data.image;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.data.io.HadoopFile;
-import org.quorumsgd.data.io.RecordStream;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.DataProblems;
+import org.quorumsgd.platform.io.HadoopFile;
+import org.quorumsgd.platform.io.RecordStream;
 
 /**
  * CIFAR-10 or CIFAR-100 in its binary version: records of one or two label bytes and 3 x 32 x 32 unsigned bytes, channel first,

@@ -13,7 +13,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.TrainDraw;
-import org.quorumsgd.data.RowOrder;
+import org.quorumsgd.model.learning.RowOrder;
 
 /**
  * Which rows each of p agents holds. Of the n used rows of the training source, the first or any n, a random permutation's first

@@ -2,14 +2,14 @@ package org.quorumsgd.data.image;
 
 import java.util.List;
 import org.apache.commons.rng.UniformRandomProvider;
-import org.quorumsgd.data.AgentExamples;
-import org.quorumsgd.data.DealtExamples;
-import org.quorumsgd.data.Examples;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.features.InputBatch;
+import org.quorumsgd.model.features.Input;
+import org.quorumsgd.model.features.InputBatch;
+import org.quorumsgd.model.learning.AgentExamples;
+import org.quorumsgd.model.learning.DealtExamples;
+import org.quorumsgd.model.learning.Examples;
+import org.quorumsgd.model.task.NetworkLoss;
+import org.quorumsgd.model.task.Task;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.task.NetworkLoss;
-import org.quorumsgd.task.Task;
 
 /**
  * The agents' images as networks take them.

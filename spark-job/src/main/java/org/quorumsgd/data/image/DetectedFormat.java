@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /** The format of files that are told by their names. */
 final class DetectedFormat {

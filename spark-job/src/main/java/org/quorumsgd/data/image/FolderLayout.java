@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.platform.io.DataProblems;
 
 /** Finds out how a folder of images says their splits and their classes: by the names of folders, or by CSV files. */
 final class FolderLayout {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.DataProblems;
 
 /** Image files whose folders, or a CSV file, give their classes. */
 record FolderSource(LabelledImages images, StoredImages stored, Classes labels) implements ImageSource {

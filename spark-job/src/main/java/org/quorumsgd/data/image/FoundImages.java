@@ -16,9 +16,9 @@ import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.data.io.Archives;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.Archives;
+import org.quorumsgd.platform.io.DataProblems;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /**
  * The image files at a path, to be scored: a file, a folder at any depth, an archive or a pattern. They need no labels.

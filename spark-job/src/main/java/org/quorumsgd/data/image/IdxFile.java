@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.DataFingerprint;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.data.io.DigestedFile;
-import org.quorumsgd.data.io.RecordStream;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.DataFingerprint;
+import org.quorumsgd.platform.io.DataProblems;
+import org.quorumsgd.platform.io.DigestedFile;
+import org.quorumsgd.platform.io.RecordStream;
 
 /**
  * The header of an IDX file: the magic number 0x0100 x type + number of dimensions, then each dimension, all as big-endian

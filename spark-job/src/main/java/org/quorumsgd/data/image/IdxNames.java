@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.DataProblems;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /**
  * The IDX files of a data set by their names: those of MNIST, plain or with .gz, or the same behind the name of another set, as

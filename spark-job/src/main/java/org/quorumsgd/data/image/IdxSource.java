@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PixelOrder;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.DataFingerprint;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.data.io.RecordStream;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.DataFingerprint;
+import org.quorumsgd.platform.io.DataProblems;
+import org.quorumsgd.platform.io.RecordStream;
 
 /**
  * Images and labels in two IDX files, the format of MNIST and Fashion-MNIST. A fourth dimension is that of the channels, first

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.TrainDraw;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.DataFingerprint;
-import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.DataFingerprint;
+import org.quorumsgd.platform.io.DataProblems;
 import org.quorumsgd.run.SplitRule;
 
 /**

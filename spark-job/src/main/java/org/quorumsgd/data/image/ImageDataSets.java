@@ -16,12 +16,12 @@ import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.PerCommand;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.Archives;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.data.io.HadoopFile;
-import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.data.io.ResourceFile;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.Archives;
+import org.quorumsgd.platform.io.DataProblems;
+import org.quorumsgd.platform.io.HadoopFile;
+import org.quorumsgd.platform.io.HadoopFiles;
+import org.quorumsgd.platform.io.ResourceFile;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 

@@ -17,8 +17,8 @@ import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.PlainLine;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.DataProblems;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /**
  * A directory with image files at any depth. Its files are named by their paths below it.

@@ -1,7 +1,7 @@
 package org.quorumsgd.data.image;
 
 import java.util.Arrays;
-import org.quorumsgd.data.RowOrder;
+import org.quorumsgd.model.learning.RowOrder;
 
 /**
  * The images and labels that one agent holds, as compact as in the source: one byte per pixel where the source has bytes, else a float.

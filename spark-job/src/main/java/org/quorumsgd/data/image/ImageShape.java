@@ -2,7 +2,7 @@ package org.quorumsgd.data.image;
 
 import java.io.Serializable;
 import java.util.List;
-import org.quorumsgd.features.Input;
+import org.quorumsgd.model.features.Input;
 
 /** The shape of an image; its pixels lie channel by channel, each channel row by row. */
 public record ImageShape(int channels, int height, int width) implements Serializable {

@@ -4,9 +4,9 @@ import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.DataFingerprint;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.DataFingerprint;
 
 /**
  * One split of a data set: an ordered sequence of labelled images, rows 0 to size - 1. Opening a source has checked all that

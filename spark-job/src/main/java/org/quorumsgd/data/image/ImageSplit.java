@@ -23,7 +23,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.Boundaries;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.HadoopFiles;
 import org.quorumsgd.run.SplitRule;
 
 /**

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /**
  * What {@code init} finds out about a data set of images.

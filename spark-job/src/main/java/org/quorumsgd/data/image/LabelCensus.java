@@ -13,7 +13,7 @@ import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.platform.io.DataProblems;
 
 /** The labels of one split, counted before any pixel is read: they say which classes there are, and what is wrong with them. */
 final class LabelCensus {

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.io.DataProblems;
 import org.quorumsgd.data.text.CsvRows;
+import org.quorumsgd.platform.io.DataProblems;
 import org.quorumsgd.values.MissingValues;
 
 /**

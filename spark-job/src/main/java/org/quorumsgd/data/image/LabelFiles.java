@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.platform.io.DataProblems;
 
 /** What the CSV files of a folder say together about its images. */
 record LabelFiles(ImageFolder folder, List<LabelFile> all) {

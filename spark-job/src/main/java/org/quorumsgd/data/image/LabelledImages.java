@@ -9,7 +9,7 @@ import java.util.Enumeration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.quorumsgd.data.io.DataFile;
+import org.quorumsgd.platform.io.DataFile;
 
 /**
  * The image files of one split with their labels. The first image of each class comes first, then the second of each, and so on, so any

@@ -2,8 +2,8 @@ package org.quorumsgd.data.image;
 
 import java.util.List;
 import org.apache.commons.rng.UniformRandomProvider;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataFile;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataFile;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 

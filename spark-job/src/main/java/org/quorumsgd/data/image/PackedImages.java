@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.HadoopFile;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.HadoopFile;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /**
  * One file of many images, in the format of MNIST or CIFAR, to be scored.

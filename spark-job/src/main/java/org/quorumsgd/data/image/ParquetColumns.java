@@ -9,7 +9,7 @@ import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.platform.io.DataProblems;
 
 /**
  * The image and the label column of one Parquet file.

@@ -13,8 +13,8 @@ import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 import org.quorumsgd.config.PlainLine;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.data.io.HadoopFile;
+import org.quorumsgd.platform.io.DataProblems;
+import org.quorumsgd.platform.io.HadoopFile;
 
 /** Looks up single values of a Parquet file of pictures, to find their column and to name them in messages. */
 final class ParquetPictures {

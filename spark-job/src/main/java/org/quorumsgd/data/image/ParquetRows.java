@@ -15,8 +15,8 @@ import org.apache.parquet.io.api.PrimitiveConverter;
 import org.apache.parquet.schema.MessageType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Decoding;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.data.io.HadoopFile;
+import org.quorumsgd.platform.io.DataProblems;
+import org.quorumsgd.platform.io.HadoopFile;
 
 /**
  * Decodes the wanted rows of a row group column by column. No objects are made per value, as Parquet's record readers do: a

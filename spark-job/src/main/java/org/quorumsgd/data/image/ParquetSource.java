@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.PixelOrder;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.data.io.HadoopFile;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.DataProblems;
+import org.quorumsgd.platform.io.HadoopFile;
 
 /**
  * Parquet files of an image and a label column; the rows of the files follow each other. Row counts come from the footers;

@@ -2,7 +2,7 @@ package org.quorumsgd.data.image;
 
 import java.util.Optional;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.RowOrder;
+import org.quorumsgd.model.learning.RowOrder;
 
 /**
  * Tells images that are read in the wrong order of pixels. One row further down, an image of width W changes little: in a list

@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.quorumsgd.data.io.MappedFile;
+import org.quorumsgd.platform.io.MappedFile;
 
 /** The pixels of numbered images. Only the method of the images' own pixel type may be called, and nobody writes to what it returns. */
 interface PixelStore {

@@ -3,9 +3,9 @@ package org.quorumsgd.data.image;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.DataFingerprint;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.DataFingerprint;
 
 /** Some rows of another source, counted anew from 0. */
 record RowSelection(ImageSource base, int[] selected) implements ImageSource {

@@ -11,10 +11,10 @@ import java.util.Optional;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.io.DeltaLog;
-import org.quorumsgd.data.io.HadoopFile;
-import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.data.io.LakeTable;
+import org.quorumsgd.platform.io.DeltaLog;
+import org.quorumsgd.platform.io.HadoopFile;
+import org.quorumsgd.platform.io.HadoopFiles;
+import org.quorumsgd.platform.io.LakeTable;
 
 /**
  * The Parquet files of one split of a table: a file, those that a pattern names, or a directory with folders of partitions

@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /** Refuses a line whose copies would fill a task's heap. Of a file that is not compressed, it reads one block in 32 MiB. */
 public final class LongLines {

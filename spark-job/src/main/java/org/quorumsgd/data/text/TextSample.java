@@ -11,7 +11,7 @@ import org.apache.commons.lang3.ArrayUtils;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.SavedText;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /**
  * The first and the last lines of a text file, with line feeds as line ends.

@@ -32,8 +32,8 @@ import org.nd4j.linalg.learning.regularization.L2Regularization;
 import org.nd4j.linalg.learning.regularization.Regularization;
 import org.nd4j.linalg.lossfunctions.impl.LossMCXENT;
 import org.nd4j.linalg.lossfunctions.impl.LossNegativeLogLikelihood;
-import org.quorumsgd.task.CrossEntropy;
-import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.model.task.CrossEntropy;
+import org.quorumsgd.model.task.NetworkLoss;
 
 /**
  * The stages of a network that consists of convolutions, max pooling of 2 x 2 and batch norm, then of dense layers, with ReLU, dropout

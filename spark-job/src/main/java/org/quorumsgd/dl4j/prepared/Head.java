@@ -4,10 +4,10 @@ import java.util.Arrays;
 import org.nd4j.linalg.api.ops.impl.reduce.same.Sum;
 import org.nd4j.linalg.api.ops.impl.transforms.strict.Log;
 import org.nd4j.linalg.factory.Nd4j;
-import org.quorumsgd.learning.ExampleBatch;
-import org.quorumsgd.learning.OutputGradient;
-import org.quorumsgd.task.CrossEntropy;
-import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.model.learning.ExampleBatch;
+import org.quorumsgd.model.learning.OutputGradient;
+import org.quorumsgd.model.task.CrossEntropy;
+import org.quorumsgd.model.task.NetworkLoss;
 
 /** What becomes of the last layer's sums z, shape (examples, outputs): probabilities, a loss and its gradient. */
 final class Head {

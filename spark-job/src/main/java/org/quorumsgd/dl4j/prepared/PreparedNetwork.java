@@ -8,8 +8,8 @@ import java.util.Map;
 import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.learning.ExampleBatch;
-import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.model.learning.ExampleBatch;
+import org.quorumsgd.model.task.NetworkLoss;
 import org.quorumsgd.vector.Vector;
 
 /** Gradients and outputs of a {@link Blueprint}, for one thread at a time. No result depends on an earlier call. */
@@ -41,7 +41,7 @@ public final class PreparedNetwork implements AutoCloseable {
         this.statistics = flat.piece(2, blueprint.statistics());
     }
 
-    /** As {@link org.quorumsgd.learning.NetworkComputation#gradient} promises. */
+    /** As {@link org.quorumsgd.model.learning.NetworkComputation#gradient} promises. */
     public double gradient(
             NetworkLoss loss, ExampleBatch batch, long key, Vector point, Vector running, Vector gradient) {
         float[] x = point.hostValues();

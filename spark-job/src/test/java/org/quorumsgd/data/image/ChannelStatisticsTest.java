@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.quorumsgd.data.RowOrder;
+import org.quorumsgd.model.learning.RowOrder;
 
 class ChannelStatisticsTest {
     private static final int ROWS = 50;

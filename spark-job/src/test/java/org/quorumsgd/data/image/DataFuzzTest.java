@@ -11,11 +11,11 @@ import java.util.List;
 import org.apache.parquet.io.api.Binary;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.HadoopFile;
-import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.fuzz.Fuzzing;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.HadoopFile;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /** Damaged data files are read or refused; what is read has the shape that the source says. */
 class DataFuzzTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.EvaluationOrder;
 import org.quorumsgd.config.TrainDraw;
-import org.quorumsgd.data.RowOrder;
+import org.quorumsgd.model.learning.RowOrder;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 class DataSettingsTest {
     private static final String TABLE =

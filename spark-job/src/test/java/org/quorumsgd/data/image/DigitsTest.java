@@ -3,9 +3,9 @@ package org.quorumsgd.data.image;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataFingerprint;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataFingerprint;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 class DigitsTest {
     private final ImageDataSet digits = ImageDataSets.open(DataSettings.digits(), HadoopFiles.ofClassPath());

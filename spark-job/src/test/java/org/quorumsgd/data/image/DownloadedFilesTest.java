@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /** Data sets as they come from where they are offered, with no more said than where they are. */
 final class DownloadedFilesTest {

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /** Which files of a folder are images, and where their labels come from. */
 final class FolderLayoutTest {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 class HadoopFilesTest {
     /** Thousands of runs of a batch have one configuration, which is compared with the machine's defaults once. */

@@ -2,7 +2,7 @@ package org.quorumsgd.data.image;
 
 import java.util.List;
 import java.util.function.IntFunction;
-import org.quorumsgd.data.io.DataFile;
+import org.quorumsgd.platform.io.DataFile;
 
 /** A source computed by functions of the row, for tests of what lies behind a source; label of row r is r mod 10. */
 record HeldImages(

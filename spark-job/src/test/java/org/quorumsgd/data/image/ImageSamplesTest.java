@@ -11,10 +11,10 @@ import java.nio.file.Path;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.data.RowOrder;
-import org.quorumsgd.data.io.DataFingerprint;
-import org.quorumsgd.data.io.HadoopFile;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.model.learning.RowOrder;
+import org.quorumsgd.platform.io.DataFingerprint;
+import org.quorumsgd.platform.io.HadoopFile;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 class ImageSamplesTest {
     private static final ImageShape SHAPE = new ImageShape(1, 4, 3);

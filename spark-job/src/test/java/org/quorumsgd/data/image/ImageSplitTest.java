@@ -21,10 +21,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.reading.Sources;
+import org.quorumsgd.data.reading.Sources;
+import org.quorumsgd.data.table.TableData;
+import org.quorumsgd.platform.io.HadoopFiles;
 import org.quorumsgd.run.SplitRule;
-import org.quorumsgd.table.TableData;
 
 /** Image i of 100 has the one pixel i, the day i / 2 and the patient i % 20. It is stored as a file with a CSV row, and in Parquet. */
 final class ImageSplitTest {

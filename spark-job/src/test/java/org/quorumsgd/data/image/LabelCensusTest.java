@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.config.Decoding;
-import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.platform.io.DataProblems;
 
 final class LabelCensusTest {
     private static Classes classesOf(Decoding decoding, String... labels) {

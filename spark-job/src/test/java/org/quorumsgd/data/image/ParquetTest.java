@@ -20,8 +20,8 @@ import org.apache.parquet.hadoop.util.HadoopInputFile;
 import org.apache.parquet.io.api.Binary;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.DataFile;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 class ParquetTest {
     private static final ImageShape SHAPE = new ImageShape(3, 2, 2);

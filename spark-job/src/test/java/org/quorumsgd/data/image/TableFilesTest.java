@@ -10,7 +10,7 @@ import java.util.List;
 import org.apache.parquet.io.api.Binary;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /** Which of a directory's files are a split of a table, and which are not. */
 final class TableFilesTest {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.PixelOrder;
-import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.platform.io.HadoopFiles;
 
 /** The same images in the tables that Spark, Hugging Face and notebooks write. */
 final class TableFormsTest {

@@ -1,9 +1,0 @@
-/**
- * The named inputs of a network, and the preprocessing that makes them from a table's columns. This package is internal.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.features;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * What a model predicts: its labels, their scaling, the loss and its link function, the names of the outputs and the metrics.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.task;
-
-import org.jspecify.annotations.NullMarked;

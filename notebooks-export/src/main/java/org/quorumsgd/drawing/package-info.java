@@ -1,9 +1,0 @@
-/**
- * Curves in panels, as SVG and PNG.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.drawing;
-
-import org.jspecify.annotations.NullMarked;

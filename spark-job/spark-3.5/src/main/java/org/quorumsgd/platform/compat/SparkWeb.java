@@ -1,0 +1,50 @@
+package org.quorumsgd.platform.compat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import javax.servlet.http.HttpServlet;
+import javax.servlet.http.HttpServletRequest;
+import javax.servlet.http.HttpServletResponse;
+import org.apache.spark.ui.SparkUI;
+import org.apache.spark.ui.SparkUITab;
+import org.apache.spark.ui.UIUtils;
+import org.apache.spark.ui.WebUIPage;
+import scala.Function0;
+import scala.Option;
+import scala.collection.Seq;
+import scala.xml.Node;
+import scala.xml.Unparsed;
+
+/** Spark's UI by javax.servlet. */
+public final class SparkWeb {
+    private SparkWeb() {}
+
+    /** Below Spark's header stands what {@code html} makes of the path by which the browser reaches the UI. */
+    public static void attachPage(SparkUITab tab, String prefix, String title, UnaryOperator<String> html) {
+        tab.attachPage(new WebUIPage(prefix) {
+            @Override
+            public Seq<Node> render(HttpServletRequest request) {
+                Node content = new Unparsed(html.apply(UIUtils.prependBaseUri(request, tab.basePath(), "")));
+                Function0<Seq<Node>> nodes = () -> Seqs.of(List.of(content));
+                return UIUtils.headerSparkPage(request, title, nodes, tab, Option.empty(), false, false);
+            }
+        });
+    }
+
+    public static void attachResource(SparkUI ui, String path, WebResource resource) {
+        HttpServlet servlet = new HttpServlet() {
+            @Override
+            protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
+                WebResource.Answer answer =
+                        resource.get(Objects.requireNonNullElse(request.getPathInfo(), ""), request.getParameterMap());
+                response.setStatus(answer.status());
+                answer.headers().forEach(response::setHeader);
+                response.getOutputStream().write(answer.body().getBytes(StandardCharsets.UTF_8));
+            }
+        };
+        ui.attachHandler(ui.getBasePath() + path, servlet, "/*");
+    }
+}

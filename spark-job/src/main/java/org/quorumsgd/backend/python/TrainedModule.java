@@ -1,0 +1,125 @@
+package org.quorumsgd.backend.python;
+
+import java.io.IOException;
+import java.io.Serializable;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.backend.saved.SavedRun;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.data.arrow.ArrowColumns;
+import org.quorumsgd.data.reading.TableReading;
+
+/**
+ * A PyTorch model with its trained values, which can be applied to rows.
+ *
+ * @param configuration of its run
+ */
+public record TrainedModule(Configuration configuration, PythonModel model, Model values) implements Serializable {
+
+    /** The name of the column of a {@code predict} that returns no dict. */
+    public static final String PREDICTION = "prediction";
+
+    /** Returns whether a run was trained with {@code model.python}. */
+    public static boolean isIn(SavedRun run) {
+        return PythonModel.FAMILY.equals(run.card().family());
+    }
+
+    /** Returns the name of a run's label column, which an adapter may have chosen. */
+    public static String labelOf(SavedRun run) {
+        try {
+            return Objects.requireNonNullElse(
+                    PythonModel.read(run).layout().label(), run.configuration().value(Keys.DATA_LABEL_COLUMN));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the columns that a run's {@code predict} reads; none for another kind of model. */
+    public static List<String> inputsOf(SavedRun run) throws IOException {
+        return isIn(run) ? PythonModel.read(run).layout().inputs() : List.of();
+    }
+
+    /** @throws InvalidInputException if the run's files are damaged */
+    public static TrainedModule read(SavedRun run) throws IOException {
+        PythonModel.requireFamily(run);
+        PythonModel model = PythonModel.read(run);
+        return new TrainedModule(run.configuration(), model, model.values(run));
+    }
+
+    /** Returns the name of a predicted column if the user calls {@link #PREDICTION} by another name. */
+    public String columnName(String column, String predictionName) {
+        List<String> derived = Objects.requireNonNullElse(model.layout().derivedColumns(), List.of());
+        return column.equals(PREDICTION) || derived.contains(column)
+                ? predictionName + column.substring(PREDICTION.length())
+                : column;
+    }
+
+    /**
+     * Returns the model's columns as one struct, in the types of training.
+     *
+     * @param reading how training read its table
+     * @throws InvalidInputException if the model cannot predict, or an input is missing
+     */
+    public Column input(Dataset<Row> rows, Optional<TableReading> reading) {
+        if (model.predictions().isEmpty()) {
+            throw InvalidInputException.of(
+                    "Invalid model: it has no predict function (expected one that was trained with predict)");
+        }
+        StructType schema = rows.schema();
+        Problems problems = new Problems();
+        List<Column> values = new ArrayList<>();
+        for (String name : model.columns()) {
+            Optional<StructField> field = TableReading.find(schema, name);
+            if (field.isPresent()) {
+                Column value = reading.map(known -> known.columnKeepingIntegers(schema, name))
+                        .orElseGet(() -> ArrowColumns.named(field.get().name()));
+                value = model.localTimes().contains(name) ? value.cast(DataTypes.TimestampNTZType) : value;
+                values.add(ArrowColumns.plain(value, field.get().dataType()).as(name));
+            } else if (model.layout().inputs().contains(name)) {
+                problems.invalid("column " + name, "none", "the column that the model was trained with");
+            }
+        }
+        problems.throwIfAny();
+        return functions.struct(values.toArray(Column[]::new));
+    }
+
+    /**
+     * Sends the model to the executors.
+     *
+     * @param values the type of {@link #input}
+     * @param device null chooses the GPU that Spark assigns
+     * @param threads null keeps the number of training
+     */
+    public Predictions predictions(
+            JavaSparkContext context, StructType values, @Nullable String device, @Nullable Integer threads) {
+        if (device != null && !device.matches("[a-z]+(:\\d+)?")) {
+            throw InvalidInputException.of(
+                    "Invalid device: " + device + " (expected auto, or a device of PyTorch such as cpu or cuda)");
+        }
+        if (threads != null && threads < 1) {
+            throw InvalidInputException.of("Invalid threads: " + threads + " (expected at least 1)");
+        }
+        return new Predictions(
+                Predictions.send(context, this),
+                Interpreter.of(context.sc(), configuration)
+                        .importing(model.code())
+                        .forScoring(device, threads),
+                values);
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Models from their plan to their files and back: model families, saving, loading, warm start, ONNX and safetensors. This package is internal.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
+@NullMarked
+package org.quorumsgd.backend.saved;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * The backend in plain Java, which computes the table preset with the same bits on every processor. This package is internal.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.cpu;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Files on any Hadoop file system: patterns, archives, lake tables and fingerprints.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.data.io;
-
-import org.jspecify.annotations.NullMarked;

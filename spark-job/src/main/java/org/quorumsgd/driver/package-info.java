@@ -1,9 +1,0 @@
-/**
- * The process in which a command runs: its exit code, signals, versions and event logs, and its end on YARN.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.driver;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Where a run's files are kept: a directory on any Hadoop file system.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.files;
-
-import org.jspecify.annotations.NullMarked;

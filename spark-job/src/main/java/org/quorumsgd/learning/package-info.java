@@ -1,9 +1,0 @@
-/**
- * What examples and networks have in common, whatever the data and the backend: losses, the problem, its objective, evaluation.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.learning;
-
-import org.jspecify.annotations.NullMarked;

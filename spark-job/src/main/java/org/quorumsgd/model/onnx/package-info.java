@@ -1,9 +1,0 @@
-/**
- * Exports a network with its preprocessing to ONNX.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.model.onnx;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Decides the settings of a run, with their reasons, before it begins. {@link org.quorumsgd.plan.Planner} is the entry.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.plan;
-
-import org.jspecify.annotations.NullMarked;

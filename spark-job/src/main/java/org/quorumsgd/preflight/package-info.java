@@ -1,9 +1,0 @@
-/**
- * Whether a run fits what Spark grants it, told before any work.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.preflight;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * PyTorch models in Python worker processes: the trial before training, the agents' objective, saving and scoring.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.python;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package org.quorumsgd.resources;
-
-/** What the agents of a run will compute on. */
-public enum Processor {
-    CPU,
-    GPU
-}

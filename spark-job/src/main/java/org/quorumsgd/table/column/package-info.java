@@ -1,9 +1,0 @@
-/**
- * The kinds of column, and the coding of a row as a record.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.table.column;
-
-import org.jspecify.annotations.NullMarked;

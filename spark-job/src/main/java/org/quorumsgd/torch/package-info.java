@@ -1,9 +1,0 @@
-/**
- * libtorch behind the {@code Objective} seam: presets and TorchScripts, and their gradients.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.torch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Finished runs told to experiment trackers, from their directories.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.tracking;
-
-import org.jspecify.annotations.NullMarked;

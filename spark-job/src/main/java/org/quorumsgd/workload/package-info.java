@@ -1,9 +1,0 @@
-/**
- * What the agents train on: a network on a table or on images, a Python model, or a noisy quadratic.
- *
- * <p>This package is internal (docs/api.md).
- */
-@NullMarked
-package org.quorumsgd.workload;
-
-import org.jspecify.annotations.NullMarked;

@@ -161,7 +161,8 @@ class Suite:
                 yield f"subject in .ci/tests: {subject} (expected a Java package, or the start of a path with a /)"
         code = [path for path in self.paths if "/src/main/java/" in path or path.startswith("python/quorumsgd/")]
         for path in code:
-            if not path.startswith("benchmarks/") and not any(is_about(subject, path) for subject in subjects):
+            needs_test = not path.startswith("benchmarks/") and not path.endswith("/package-info.java")
+            if needs_test and not any(is_about(subject, path) for subject in subjects):
                 yield f"subjects in .ci/tests: none for {path} (expected a test that names its package or folder)"
 
 

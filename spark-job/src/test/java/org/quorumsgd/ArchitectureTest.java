@@ -19,7 +19,6 @@ import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
 import java.io.IOException;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -28,11 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
 import org.quorumsgd.config.StatedSettings;
@@ -40,16 +36,68 @@ import org.quorumsgd.config.StatedSettings;
 /** The arrows of the project, and which package alone may know which of the large libraries. */
 @AnalyzeClasses(packages = "org.quorumsgd", importOptions = DoNotIncludeTests.class)
 final class ArchitectureTest {
-    private static final Pattern ROOM = Pattern.compile("\\| `([\\w.]+)` \\|.*\\|([^|]*)\\|");
+    /** The packages of {@code common} that the released manual names, and so lie side by side. Any other area is one package with all below it. */
+    private static final Map<String, String> GROUPS = Map.of(
+            "formats", "config migration run values",
+            "algorithms",
+                    "vector random schedule optimise coupling compress quorum agent measure theory problem simulate rule algorithm ensemble asynchronous decentralized",
+            "model", "model predict selection",
+            "benchmarks", "bench contender suite");
+
+    /** Each area, with those that it may use beside the formats. They all stand above it. */
+    private static final String IMPORTS = """
+            formats:
+            algorithms:
+            model:      algorithms
+            report:     algorithms
+            platform:   algorithms
+            event:
+            ui:         event platform report
+            data:       algorithms model platform
+            store:      algorithms model platform report
+            engine:     algorithms model platform event
+            dl4j:       algorithms model platform store engine
+            backend:    algorithms model platform data store engine dl4j
+            score:      algorithms model platform report data store engine backend
+            training:   algorithms model platform report event ui data store engine dl4j backend score
+            ml:         algorithms model platform report event data store backend score training
+            cli:        model platform report data store backend score training
+            benchmarks: algorithms model platform data store engine dl4j backend score training ml cli
+            """;
 
     @ArchTest
-    static void packagesDependOnlyWhereTheArrowsPoint(JavaClasses classes) {
-        arrows(rooms()).check(classes);
+    static void areasUseOnlyWhatTheyMay(JavaClasses classes) {
+        LayeredArchitecture rule = layeredArchitecture()
+                .consideringOnlyDependenciesInAnyPackage("org.quorumsgd..")
+                .ensureAllClassesAreContainedInArchitecture();
+        for (String line : IMPORTS.lines().toList()) {
+            String area = StringUtils.substringBefore(line, ":");
+            // Only the module tarball has the benchmarks on its class path.
+            rule = (area.equals("benchmarks") ? rule.optionalLayer(area) : rule.layer(area))
+                    .definedBy(packages(area))
+                    .whereLayer(area)
+                    .mayOnlyAccessLayers(StringUtils.split("formats " + StringUtils.substringAfter(line, ":")));
+        }
+        rule.check(classes);
     }
 
     @ArchTest
     static final ArchRule noPackagesFormACycle =
+            slices().matching("org.quorumsgd.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule noTopLevelPackagesFormACycle =
             slices().matching("org.quorumsgd.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule ofTheAlgorithmsOnlyTheNamedOnesReadTheFormats = noClasses()
+            .that()
+            .resideInAnyPackage(packages("algorithms"))
+            .and()
+            .resideOutsideOfPackage("org.quorumsgd.algorithm")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(packages("formats"));
 
     @ArchTest
     static final ArchRule onlyTheAdapterKnowsDeeplearning4j = noClasses()
@@ -74,7 +122,6 @@ final class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(
                     "..quorumsgd.engine..",
-                    "..quorumsgd.engine.sharding..",
                     "..quorumsgd.platform.disk..",
                     "..quorumsgd.platform.resources..",
                     "..quorumsgd.data.table..",
@@ -133,7 +180,6 @@ final class ArchitectureTest {
                     "..quorumsgd.random..",
                     "..quorumsgd.run..",
                     "..quorumsgd.engine..",
-                    "..quorumsgd.engine.sharding..",
                     "..quorumsgd.bench..",
                     "..quorumsgd.training.session..",
                     "..quorumsgd.training.batch..",
@@ -199,34 +245,9 @@ final class ArchitectureTest {
                         name.endsWith("Migration.java") || name.equals("MlflowServer.java")); // of a registered model
     }
 
-    /** Each package with those of ours that it may use, as ARCHITECTURE.md has them. */
-    private static Map<String, String[]> rooms() {
-        try (Stream<String> page = Files.lines(Path.of("../ARCHITECTURE.md"))) {
-            return page.map(ROOM::matcher)
-                    .filter(Matcher::matches)
-                    .collect(Collectors.toMap(row -> row.group(1), row -> StringUtils.split(row.group(2), ", ")));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static ArchRule arrows(Map<String, String[]> rooms) {
-        LayeredArchitecture rule = layeredArchitecture()
-                .consideringOnlyDependenciesInAnyPackage("org.quorumsgd..")
-                .ensureAllClassesAreContainedInArchitecture();
-        for (String name : rooms.keySet()) {
-            // The training master is for Spark 3.5 alone; only the module tarball has the benchmarks on its class path.
-            rule = (Set.of("dl4j.spark", "contender", "bench", "suite").contains(name)
-                            ? rule.optionalLayer(name)
-                            : rule.layer(name))
-                    .definedBy("org.quorumsgd." + name);
-        }
-        for (Map.Entry<String, String[]> room : rooms.entrySet()) {
-            LayeredArchitecture.LayerDependencySpecification layer = rule.whereLayer(room.getKey());
-            rule = room.getValue().length == 0
-                    ? layer.mayNotAccessAnyLayer()
-                    : layer.mayOnlyAccessLayers(room.getValue());
-        }
-        return rule;
+    private static String[] packages(String area) {
+        return Stream.of(GROUPS.getOrDefault(area, area).split(" "))
+                .map(name -> "org.quorumsgd." + name + "..")
+                .toArray(String[]::new);
     }
 }

@@ -1,7 +1,8 @@
 /**
- * The examples that an agent holds and the minibatches that it draws from them. This package knows neither Spark nor a backend.
+ * The way from the user's files to an agent's examples: reading ({@code reading}, {@code text}), the first look ({@code init}), the split
+ * ({@code split}), and the three kinds of examples ({@code table}, {@code image}, and {@code arrow} for Python workers). No code here computes a model.
  *
- * <p>This package is internal (docs/api.md).
+ * <p>This area is internal (docs/api.md).
  */
 @NullMarked
 package org.quorumsgd.data;

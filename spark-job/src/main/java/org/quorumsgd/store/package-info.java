@@ -1,7 +1,8 @@
 /**
- * Where a run's files are kept: a directory on any Hadoop file system.
+ * Where results are kept: the directories of runs and batches with their one writer, checkpoints and tables, on any Hadoop file system, and the
+ * copy that MLflow gets ({@code mlflow}). The formats themselves are in {@code org.quorumsgd.run}.
  *
- * <p>This package is internal (docs/api.md).
+ * <p>This area is internal (docs/api.md).
  */
 @NullMarked
 package org.quorumsgd.store;

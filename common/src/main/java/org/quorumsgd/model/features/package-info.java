@@ -1,5 +1,5 @@
 /**
- * The named inputs of a network, and the preprocessing that makes them from a table's columns. This package is internal.
+ * The named inputs of a network, and the preprocessing that makes them from a table's columns.
  *
  * <p>This package is internal (docs/api.md).
  */

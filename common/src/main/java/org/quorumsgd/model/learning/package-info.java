@@ -1,5 +1,5 @@
 /**
- * What examples and networks have in common, whatever the data and the backend: losses, the problem, its objective, evaluation.
+ * What examples and networks have in common, whatever the data and the backend: minibatches, the problem, its objective, evaluation.
  *
  * <p>This package is internal (docs/api.md).
  */

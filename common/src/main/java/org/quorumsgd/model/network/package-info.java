@@ -1,6 +1,6 @@
 /**
  * The description of a network as a graph of layers, from which shapes, parameters, initial values and memory estimates follow. It knows
- * no backend. This package is internal.
+ * no backend.
  *
  * <p>This package is internal (docs/api.md).
  */

@@ -1,5 +1,5 @@
 /**
- * The backend in plain Java, which computes the table preset with the same bits on every processor. This package is internal.
+ * The backend in plain Java, which computes the table preset with the same bits on every processor.
  *
  * <p>This package is internal (docs/api.md).
  */

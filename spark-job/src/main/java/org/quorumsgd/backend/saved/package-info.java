@@ -1,5 +1,5 @@
 /**
- * Models from their plan to their files and back: model families, saving, loading, warm start, ONNX and safetensors. This package is internal.
+ * Models from their plan to their files and back: model families, saving, loading and the MLflow model.
  *
  * <p>This package is internal (docs/api.md).
  */

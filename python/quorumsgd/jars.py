@@ -32,6 +32,7 @@ _OPTIMIZES_LATE = (
     " -XX:CompileCommand=dontinline,org.quorumsgd.vector.LaneSums::add*"
 )
 _VERSIONS = "org.quorumsgd.platform.driver.Versions"
+_MARKER = "org/quorumsgd/cli/Quorum.class"  # in the jar of every release
 _VECTOR_MODULE = "jdk.incubator.vector"
 
 _checked: weakref.WeakSet[SparkSession] = weakref.WeakSet()
@@ -178,7 +179,7 @@ def _load(context: Any) -> str | None:
     from py4j.protocol import Py4JError
 
     loader = context._jvm.java.lang.Thread.currentThread().getContextClassLoader()
-    found = loader.getResource("org/quorumsgd/cli/Quorum.class")
+    found = loader.getResource(_MARKER)
     try:
         jar = path()
     except JarError:

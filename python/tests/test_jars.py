@@ -39,6 +39,7 @@ def test_a_session_that_starts_after_the_import_has_the_jar_and_the_vector_modul
 @pytest.mark.connect
 def test_a_session_without_the_classes_gets_one_line(spark: SparkSession, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(jars, "_VERSIONS", "org.quorumsgd.Absent")
+    monkeypatch.setattr(jars, "_MARKER", "org/quorumsgd/Absent.class")
     monkeypatch.setattr(jars, "_checked", set())
     monkeypatch.setenv("QUORUM_JAR", "absent.jar")
     with pytest.raises(

@@ -90,8 +90,8 @@ def _sent_by_the_commands(spark: Any, directory: Path) -> dict[str, Any]:
     with HTTPServer(("127.0.0.1", 0), Server) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         variables = {"MLFLOW_TRACKING_URI": f"http://127.0.0.1:{server.server_port}", "HOME": str(directory)}
-        files = quorum.files.HadoopDirectory.of(spark._jsc.hadoopConfiguration(), str(directory))
-        quorum.tracking.MlflowTracking.of(variables).get().tryLog(files)
+        files = quorum.store.HadoopDirectory.of(spark._jsc.hadoopConfiguration(), str(directory))
+        quorum.store.mlflow.MlflowTracking.of(variables).get().tryLog(files)
         server.shutdown()
     return sent
 

@@ -118,6 +118,20 @@ final class ArchitectureTest {
             .resideInAnyPackage("org.bytedeco.pytorch..");
 
     @ArchTest
+    static final ArchRule onlyTheseRoomsKnowTheNativeBackends = noClasses()
+            .that()
+            .resideOutsideOfPackages(
+                    "..quorumsgd.dl4j..",
+                    "..quorumsgd.backend.torch..",
+                    "..quorumsgd.backend.saved..",
+                    "..quorumsgd.training.workload..",
+                    "..quorumsgd.suite..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("..quorumsgd.dl4j..", "..quorumsgd.backend.torch..")
+            .because("the core jar lacks their libraries");
+
+    @ArchTest
     static final ArchRule onlyTheseRoomsKnowSpark = noClasses()
             .that()
             .resideOutsideOfPackages(

@@ -39,15 +39,16 @@ public final class ExecutorObjectives implements RunState.Part {
 
     /** Lets an agent's objective work. One that failed is not used again: nobody knows what it left half done. */
     static <R> R use(String runId, int agent, Problem problem, Function<PrefetchingObjective, R> work) {
-        return new Supervisor(runId, agent).retrying(() -> useOnce(runId, agent, take(runId, agent, problem), work));
+        ExecutorObjectives here = of(runId);
+        return new Supervisor(runId, agent).retrying(() -> here.useOnce(agent, here.take(runId, agent, problem), work));
     }
 
     /** Does the same if the objective is loaded here. A lost one is not replaced, since the work needs the state that it held. */
     static <R> Optional<R> useLoaded(String runId, int agent, Function<PrefetchingObjective, Optional<R>> work) {
         AssignedGpu.ofTask();
         return RunState.find(runId, ExecutorObjectives.class)
-                .map(here -> here.idle.remove(agent))
-                .flatMap(objective -> useOnce(runId, agent, objective, work));
+                .flatMap(here -> Optional.ofNullable(here.idle.remove(agent))
+                        .flatMap(objective -> here.useOnce(agent, objective, work)));
     }
 
     /** Lets an agent answer with its objective. */
@@ -67,8 +68,7 @@ public final class ExecutorObjectives implements RunState.Part {
         });
     }
 
-    private static <R> R useOnce(
-            String runId, int agent, PrefetchingObjective objective, Function<PrefetchingObjective, R> work) {
+    private <R> R useOnce(int agent, PrefetchingObjective objective, Function<PrefetchingObjective, R> work) {
         boolean sound = false;
         try {
             R result = work.apply(objective);
@@ -76,7 +76,7 @@ public final class ExecutorObjectives implements RunState.Part {
             return result;
         } finally {
             if (sound) {
-                of(runId).giveBack(agent, objective);
+                giveBack(agent, objective);
             } else {
                 objective.close();
             }
@@ -99,11 +99,11 @@ public final class ExecutorObjectives implements RunState.Part {
         });
     }
 
-    private static PrefetchingObjective take(String runId, int agent, Problem problem) {
+    private PrefetchingObjective take(String runId, int agent, Problem problem) {
         AssignedGpu.ofTask();
-        PrefetchingObjective idle = of(runId).idle.remove(agent);
-        return idle != null
-                ? idle
+        PrefetchingObjective loaded = idle.remove(agent);
+        return loaded != null
+                ? loaded
                 : new PrefetchingObjective(new Supervisor(runId, agent).open(problem), ComputeThreads.executor());
     }
 

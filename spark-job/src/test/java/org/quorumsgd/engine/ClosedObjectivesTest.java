@@ -122,6 +122,23 @@ final class ClosedObjectivesTest {
         }
     }
 
+    @Test
+    void aTaskThatOutlivesItsRunLeavesNothingBehind() {
+        Semaphore closed = new Semaphore(0);
+        Problem watched = new WatchedProblem(QUADRATIC, (objective, agent) -> new ForwardingObjective(objective) {
+            @Override
+            public void close() {
+                closed.release();
+            }
+        });
+        try (JavaSparkContext context = LocalSpark.context("local[1]")) {
+            assertThat(context.isLocal()).isTrue();
+            ExecutorObjectives.use("outlived", 0, watched, objective -> ExecutorObjectives.close("outlived"));
+            assertThat(closed.availablePermits()).isEqualTo(1);
+            assertThat(ExecutorObjectives.close("outlived")).as("left behind").isZero();
+        }
+    }
+
     /** Tells whether a task closes it. */
     private static final class TellsWhoCloses extends ForwardingObjective {
         private TellsWhoCloses(Objective objective) {

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 /**
  * An operation of a network. Shapes are those of one example. An operation that PyTorch has under the same name computes the same.
  *
- * <p>A new operation is a record here and a branch in each of {@code backend.torch.TorchOps} and {@code model.OnnxOps}. The names of the records
+ * <p>A new operation is a record here and a branch in each of {@code backend.torch.TorchOps} and {@code backend.onnx.OnnxOps}. The names of the records
  * and of their components are part of {@code model.json}.
  */
 public sealed interface Op extends Serializable {

@@ -2,15 +2,18 @@ package org.quorumsgd.data.image;
 
 import com.drew.imaging.ImageProcessingException;
 import com.drew.imaging.jpeg.JpegMetadataReader;
-import com.drew.imaging.png.PngMetadataReader;
 import com.drew.imaging.tiff.TiffMetadataReader;
 import com.drew.imaging.webp.WebpMetadataReader;
+import com.drew.lang.ByteArrayReader;
 import com.drew.metadata.Metadata;
 import com.drew.metadata.exif.ExifIFD0Directory;
 import com.drew.metadata.exif.ExifReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +29,7 @@ final class Orientation {
         try {
             Metadata metadata = switch (format) {
                 case JPEG -> JpegMetadataReader.readMetadata(in, List.of(new ExifReader()));
-                case PNG -> PngMetadataReader.readMetadata(in);
+                case PNG -> ofPng(file);
                 case WEBP -> WebpMetadataReader.readMetadata(in);
                 case TIFF -> TiffMetadataReader.readMetadata(in);
                 case GIF, BMP -> new Metadata();
@@ -37,5 +40,20 @@ final class Orientation {
         } catch (ImageProcessingException | IOException | RuntimeException damaged) {
             return UPRIGHT;
         }
+    }
+
+    /** The library's reader of PNG gives up on a file without its last chunk, and on the preamble that some writers copy from JPEG. */
+    private static Metadata ofPng(byte[] file) {
+        Metadata metadata = new Metadata();
+        ByteBuffer bytes = ByteBuffer.wrap(file);
+        for (int at = 8; at + 8 < file.length && bytes.getInt(at) >= 0; at += 12 + bytes.getInt(at)) {
+            if (new String(file, at + 4, 4, StandardCharsets.ISO_8859_1).equals("eXIf")) {
+                byte[] exif = Arrays.copyOfRange(file, at + 8, file.length);
+                int start = ExifReader.startsWithJpegExifPreamble(exif) ? ExifReader.JPEG_SEGMENT_PREAMBLE.length() : 0;
+                new ExifReader().extract(new ByteArrayReader(exif, start), metadata);
+                break;
+            }
+        }
+        return metadata;
     }
 }

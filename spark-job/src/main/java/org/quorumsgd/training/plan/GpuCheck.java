@@ -45,6 +45,10 @@ public final class GpuCheck {
         return SHOWN.get(run.hadoop(), GpuProbe.keyOf(run.experiment().configuration()), key -> Optional.empty());
     }
 
+    boolean areExpected() {
+        return request.expectsGpus();
+    }
+
     /** Checks a new run, and returns what it will compute on. */
     Processor processor(Configuration given) {
         return request.expectsGpus() && fallback(forNewRun(given)).isEmpty() ? Processor.GPU : Processor.CPU;

@@ -91,7 +91,7 @@ public final class Planner {
 
     /** Checks the GPUs of a run, and returns its configuration with the backend that can use them. */
     public Configuration onDevice(Request request) throws IOException {
-        return onDevice(request, RecordedRun.resumedBy(request, hadoop));
+        return onDevice(request, gpus.areExpected() ? RecordedRun.resumedBy(request, hadoop) : Optional.empty());
     }
 
     private Configuration onDevice(Request request, Optional<RecordedRun> begun) throws IOException {

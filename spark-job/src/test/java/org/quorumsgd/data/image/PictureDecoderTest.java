@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.within;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.net.URISyntaxException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -92,6 +94,21 @@ final class PictureDecoderTest {
         byte[] whole = file(name);
         byte[] cut = Arrays.copyOf(whole, name.endsWith("jpg") ? whole.length - 10 : whole.length * 6 / 10);
         assertThatThrownBy(() -> PictureDecoder.decode(cut, Decoding.VIEWER)).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void turnsAPngWithTheExifPreambleOfJpegOrWithoutItsLastChunk() throws Exception {
+        byte[] png = file("orientation-6.png");
+        int name = new String(png, StandardCharsets.ISO_8859_1).indexOf("eXIf");
+        byte[] withPreamble = ByteBuffer.allocate(png.length + 6)
+                .put(png, 0, name + 4)
+                .put("Exif\0\0".getBytes(StandardCharsets.ISO_8859_1))
+                .put(png, name + 4, png.length - name - 4)
+                .putInt(name - 4, ByteBuffer.wrap(png).getInt(name - 4) + 6)
+                .array();
+        assertThat(Orientation.of(FileFormat.PNG, withPreamble)).isEqualTo(6);
+        assertThat(Orientation.of(FileFormat.PNG, Arrays.copyOf(png, png.length - 12)))
+                .isEqualTo(6);
     }
 
     @Test

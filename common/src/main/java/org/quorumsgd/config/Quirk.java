@@ -6,6 +6,8 @@ public enum Quirk {
     RAW_WORKBOOK_VALUES,
     /** A JSON field with several shapes is text, and times inside Parquet's structs and arrays are not converted. */
     RAW_NESTED_VALUES,
+    /** That text has no spaces between its values, as Spark 3 wrote it. Spark 4 would keep those of the file. */
+    COMPACT_NESTED_TEXTS,
     /** Whole numbers become floating-point numbers if Parquet files differ in their type. */
     ROUNDED_WHOLE_NUMBERS,
     /** GeoJSON in one line is one row. */

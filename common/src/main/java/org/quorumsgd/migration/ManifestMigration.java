@@ -42,6 +42,10 @@ final class ManifestMigration {
                     quirks.add(quirk.name());
                 }
             }
+            if (behaviour <= LAST_WITH.getOrDefault(Quirk.RAW_NESTED_VALUES, 0)
+                    && manifest.at("/versions/spark").asText().startsWith("3.")) {
+                quirks.add(Quirk.COMPACT_NESTED_TEXTS.name());
+            }
             putIfAbsent(keys, "shuffle", "stored");
             putIfAbsent(keys.path("data"), "detection", "basic");
         } else {

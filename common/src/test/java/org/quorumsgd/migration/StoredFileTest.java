@@ -54,6 +54,18 @@ final class StoredFileTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"4, 3.5.9, true", "4, 4.0.1, false", "5, 3.5.9, false"})
+    void nestedValuesWereCompactTextsOnlyOnSpark3(int behaviour, String spark, boolean isCompact) throws IOException {
+        JsonNode manifest =
+                json("{'versions': {'spark': '%s'}, 'configuration': {'behaviour': %d, 'data': {'format': 'table'}}}"
+                        .formatted(spark, behaviour));
+        StoredFile.MANIFEST.migrate("manifest.json", manifest);
+
+        assertThat(manifest.get("quirks").toString().contains("COMPACT_NESTED_TEXTS"))
+                .isEqualTo(isCompact);
+    }
+
+    @ParameterizedTest
     @EnumSource
     void aFileOfALaterReleaseIsRefused(StoredFile kind) throws IOException {
         JsonNode later = json("{'format': %1$d, 'version': %1$d}".formatted(kind.newest() + 1));

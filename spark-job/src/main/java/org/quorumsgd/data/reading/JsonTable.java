@@ -34,6 +34,9 @@ final class JsonTable {
 
     static RawTable open(ReadRequest request, SourceFiles files) {
         SparkSession session = request.session();
+        if (request.quirks().contains(Quirk.COMPACT_NESTED_TEXTS)) {
+            session.conf().set("spark.sql.json.enableExactStringParsing", "false"); // the reader has no option for it
+        }
         boolean isArray =
                 files.load(session.read().format("text")).filter(col("value").rlike("\\S")).takeAsList(1).stream()
                         .anyMatch(line -> line.getString(0).strip().startsWith("["));

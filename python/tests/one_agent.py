@@ -13,7 +13,8 @@ import pyarrow as pa
 from test_torch_worker import table
 from torch.nn import functional
 
-from quorumsgd.torch import pickling, predictions
+from quorumsgd.torch import pickling
+from quorumsgd.torch.batching import Batching
 from quorumsgd.torch.columns import RAGGED
 from quorumsgd.torch.service import Service
 from quorumsgd.torch.trial import joined
@@ -114,4 +115,5 @@ class Agent:
 
     def transform(self, columns):
         self.service.inference.restore(POSITION, BUFFERS)
-        return predictions.of(self.network, [pa.record_batch(columns)], None)[0].to_pydict()
+        rows = pa.table(columns)
+        return Batching(self.network, len(rows)).predict(rows).to_pydict()

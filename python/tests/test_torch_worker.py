@@ -377,7 +377,7 @@ def test_predictions_become_columns():
     with pytest.raises(RejectedError, match="3 entries for 2 rows"):
         predictions.to_arrow(torch.ones(3), 2, None)
     with pytest.raises(RejectedError, match="Invalid type of prediction: unknown"):
-        predictions.to_arrow([[], []], 2, None)
+        predictions.types(predictions.to_arrow([[], []], 2, None))
     assert predictions.to_arrow(pa.array([[]], pa.list_(pa.string())), 1, None)[0].type == pa.list_(pa.string())
 
 

@@ -28,6 +28,7 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
 
     device = declare("device", "The device of transform; by default the GPU that Spark assigns, if there is one.", str)
     threads = declare("threads", "PyTorch's threads in each worker of transform; by default as in training.", int)
+    batch_size = declare("batch_size", "The rows in one call of predict; by default Quorum chooses them.", int)
 
     def __init__(self, run: Any) -> None:
         """Wraps an org.quorumsgd.ml.PythonRun; models come from `fit` or `load`."""
@@ -71,8 +72,8 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
 
     def _transform(self, dataset: DataFrame) -> DataFrame:
         with calling(dataset):
-            device, threads = (self._paramMap.get(self.getParam(name)) for name in ("device", "threads"))
-            scored = self._run.transform(dataset._jdf, self.getPredictionCol(), device, threads)
+            options = (self._paramMap.get(self.getParam(name)) for name in ("device", "threads", "batch_size"))
+            scored = self._run.transform(dataset._jdf, self.getPredictionCol(), *options)
             return DataFrame(scored, dataset.sparkSession)
 
     def _save_data(self, path: str) -> None:

@@ -48,6 +48,7 @@ class Network:
         self.device = device
         self.label: str | None = layout["label"]
         self.ignored_label: int = -1 if (ignored := layout.get("ignoredLabel")) is None else ignored
+        self.inputs: list[str] = layout["inputs"]
         self.shapes: dict[str, list[int]] | None = layout["shapes"]
         self.preparer = Preparer(definition.prepare, self.shapes, processes) if definition.prepare else None
         self.scales_loss = bool(layout.get("scalesLoss"))

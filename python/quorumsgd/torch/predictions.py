@@ -19,17 +19,8 @@ _EXPECTED = "a tensor or a list with one entry for each row, or a dict of those"
 
 
 def of(network: Network, batches: Iterable[pa.RecordBatch], schema: pa.Schema | None) -> list[pa.RecordBatch]:
-    """Returns the predictions for some minibatches. Without a schema, the first one decides their types."""
-    results: list[pa.RecordBatch] = []
-    for result, rows in _results(network, batches):
-        results.append(to_arrow(result, rows, schema))
-        schema = results[0].schema
-    return results
-
-
-def untyped(network: Network, batches: Iterable[pa.RecordBatch]) -> list[pa.RecordBatch]:
-    """Returns predictions whose types may differ between minibatches, since one of them may hold only None."""
-    return [_record_batch(result, rows, None) for result, rows in _results(network, batches)]
+    """Returns the predictions for some minibatches. Without a schema, each one decides its own types."""
+    return [to_arrow(result, rows, schema) for result, rows in _results(network, batches)]
 
 
 def _results(network: Network, batches: Iterable[pa.RecordBatch]) -> Iterator[tuple[Any, int]]:
@@ -41,32 +32,32 @@ def _results(network: Network, batches: Iterable[pa.RecordBatch]) -> Iterator[tu
         yield network.columns(rows), rows.size
 
 
-def _parts(network: Network, batch: pa.RecordBatch) -> Iterator[pa.RecordBatch]:
-    """Cuts a minibatch into micro-batches, and wherever an array that was a tensor in training changes its length."""
+def _parts(network: Network, batch: pa.RecordBatch) -> list[pa.RecordBatch]:
+    """Cuts a minibatch wherever an array that was a tensor in training changes its length."""
     fixed = {name for name, shape in (network.shapes or {}).items() if RAGGED not in shape}
-    arrays = [batch.column(name) for name in fixed.intersection(batch.schema.names)]
-    lengths = [each.value_lengths().to_pylist() for each in arrays if pa.types.is_list(each.type)]
-    at_once, begin = network.definition.evaluated_at_once(batch.num_rows), 0
-    for _, run in itertools.groupby(zip((row // at_once for row in range(batch.num_rows)), *lengths, strict=True)):
-        size = len(list(run))
-        yield batch if size == batch.num_rows else batch.slice(begin, size)
-        begin += size
+    cuts = {0, batch.num_rows}
+    for column in map(batch.column, fixed.intersection(batch.schema.names)):
+        if pa.types.is_list(column.type):
+            lengths = column.value_lengths().fill_null(-1).to_numpy()
+            cuts.update((1 + np.flatnonzero(np.diff(lengths))).tolist())
+    return [batch.slice(begin, end - begin) for begin, end in itertools.pairwise(sorted(cuts))]
 
 
-def to_arrow(result: Any, rows: int, schema: pa.Schema | None) -> pa.RecordBatch:
-    """Returns the column `prediction`, or one column for each key of a dict, in the schema's types if there is one."""
-    batch = _record_batch(result, rows, schema)
-    for field in batch.schema:
+def types(batch: pa.RecordBatch) -> pa.Schema:
+    """Returns those of the trial's first predictions, which all later ones must have."""
+    schema = batch.schema
+    for field in schema:
         if _lacks_type(field.type):
             raise RejectedError(
                 f"type of {field.name}",
                 "unknown, because the untrained model predicts only None or empty lists",
                 "predict to return pyarrow.array(values, type) then",
             )
-    return batch
+    return schema
 
 
-def _record_batch(result: Any, rows: int, schema: pa.Schema | None) -> pa.RecordBatch:
+def to_arrow(result: Any, rows: int, schema: pa.Schema | None) -> pa.RecordBatch:
+    """Returns the column `prediction`, or one column for each key of a dict, in the schema's types if there is one."""
     named = dict(result) if isinstance(result, Mapping) else {"prediction": result}
     if schema is not None and list(named) != schema.names:
         raise RejectedError("columns of predict", ", ".join(named), f"{', '.join(schema.names)}, as in training")

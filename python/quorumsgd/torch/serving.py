@@ -11,7 +11,7 @@ import pandas as pd
 import pyarrow as pa
 import torch
 
-from quorumsgd.torch import predictions
+from quorumsgd.torch.batching import Batching
 from quorumsgd.torch.definition import tensors
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
@@ -19,6 +19,8 @@ from quorumsgd.torch.saved import description, restore_definition
 from quorumsgd.torch.trial import joined
 from quorumsgd.torch.vectors import Flat
 from quorumsgd.usable import files_in, locate
+
+_BATCH_SIZE = 64
 
 
 class Model:
@@ -33,7 +35,6 @@ class Model:
         buffers = self._network.extras.statistics({each["name"]: found[each["name"]] for each in layout["buffers"]})
         self._network.load(Flat(joined(definition.module, layout["parameters"])), Flat(buffers), training=False)
         self._schema = pa.ipc.open_stream(base64.b64decode(saved["schema"])).schema
-        self._inputs: list[str] = layout["inputs"]
         self._zone: str = files.json("reading.json")["zone"]
         self._lock = threading.Lock()
 
@@ -44,12 +45,10 @@ class Model:
         """Returns the columns of the user's `predict`, with the index of the given rows."""
         if len(data) == 0:
             return pd.DataFrame(index=data.index)
-        fields = [field for field in self._schema if field.name in data.columns or field.name in self._inputs]
+        fields = [field for field in self._schema if field.name in data.columns or field.name in self._network.inputs]
         table = pa.table({field.name: self._column(data[field.name], field) for field in fields})
         with self._lock:
-            results = predictions.untyped(self._network, table.to_batches(64))
-        tables = [pa.Table.from_batches([each]) for each in results]
-        result: pd.DataFrame = pa.concat_tables(tables, promote_options="permissive").to_pandas()
+            result: pd.DataFrame = Batching(self._network, _BATCH_SIZE).predict(table).to_pandas()
         return result.set_axis(self._index(data))
 
     def _column(self, values: pd.Series, field: pa.Field) -> pa.Array:

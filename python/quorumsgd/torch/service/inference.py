@@ -6,6 +6,7 @@ import pyarrow as pa
 from torch import Tensor
 
 from quorumsgd.torch import determinism, evaluation, predictions
+from quorumsgd.torch.batching import Batching
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.notes import Notes
 from quorumsgd.torch.rows import Table
@@ -62,13 +63,26 @@ class Inference:
         network, table = self._building.network, self._building.tables[name]
         return determinism.allowing(lambda: evaluation.metrics(network, table, batch_size, key))
 
-    def predict(self, stream: bytes, batch_size: int, schema_stream: bytes | None) -> bytes:
-        """Returns the predictions for some rows. Without a schema, the first minibatch decides their types."""
-        schema = None if schema_stream is None else pa.ipc.open_stream(schema_stream).schema
-        network, table = self._building.network, Table().add(stream)
-        results = determinism.allowing(lambda: predictions.of(network, table.minibatches(batch_size), schema))
-        sink = pa.BufferOutputStream()
-        with pa.ipc.new_stream(sink, results[0].schema) as writer:
-            for result in results:
-                writer.write_batch(result)
-        return bytes(sink.getvalue())
+    def begin_predictions(self, batch_size: int, is_stated: bool, schema_stream: bytes) -> None:
+        """Begins a partition."""
+        schema = pa.ipc.open_stream(schema_stream).schema
+        self._batching = Batching(self._building.network, batch_size, schema, is_stated=is_stated)
+
+    def predict(self, stream: bytes) -> bytes:
+        """Returns the predictions for the partition's next rows."""
+        return _stream(self._batching.predict(pa.ipc.open_stream(stream).read_all()))
+
+    def predicted_types(self, sample: bytes, batch_size: int) -> bytes:
+        """Returns a stream without rows that has the types of the predictions."""
+        network = self._building.network
+        first, *others = Table().add(sample).minibatches(network.definition.at_once(batch_size))
+        schema = predictions.types(determinism.allowing(lambda: predictions.of(network, [first], None))[0])
+        determinism.allowing(lambda: predictions.of(network, others, schema))
+        return _stream(schema.empty_table())
+
+
+def _stream(table: pa.Table) -> bytes:
+    sink = pa.BufferOutputStream()
+    with pa.ipc.new_stream(sink, table.schema) as writer:
+        writer.write_table(table)
+    return bytes(sink.getvalue())

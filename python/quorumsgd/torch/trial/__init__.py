@@ -239,7 +239,8 @@ def _failed_guess(network: Network, batch: pa.RecordBatch) -> str | None:
     adapter.is_on_trial = True
     try:
         if adapter.guesses(network.definition.predict):
-            determinism.allowing(lambda: predictions.of(network, [batch], None))
+            part = batch.slice(0, network.definition.at_once(batch.num_rows))
+            determinism.allowing(lambda: predictions.types(predictions.of(network, [part], None)[0]))
     except NoPredictionError:
         return ""
     except torch.cuda.OutOfMemoryError:

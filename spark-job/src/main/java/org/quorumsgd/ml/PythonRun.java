@@ -13,8 +13,10 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.backend.python.Predictions;
 import org.quorumsgd.backend.python.TrainedModule;
 import org.quorumsgd.backend.saved.SavedRun;
+import org.quorumsgd.backend.saved.Shipped;
 import org.quorumsgd.data.reading.TableReading;
 import org.quorumsgd.score.PythonScoring;
 import org.quorumsgd.store.HadoopDirectory;
@@ -22,14 +24,14 @@ import org.quorumsgd.store.mlflow.FitRecord;
 
 /** A finished run with {@code model.python} in memory, for the Python class {@code QuorumTorchModel}, for which alone it is public. */
 public final class PythonRun {
-    private final TrainedModule trained;
+    private final Shipped<TrainedModule> trained;
     private final Optional<TableReading> reading;
     private final Map<String, byte[]> files;
     private final LargeFiles large;
 
     private PythonRun(
             TrainedModule trained, Optional<TableReading> reading, Map<String, byte[]> files, LargeFiles large) {
-        this.trained = trained;
+        this.trained = new Shipped<>(trained);
         this.reading = reading;
         this.files = files;
         this.large = large;
@@ -89,15 +91,24 @@ public final class PythonRun {
         return FitRecord.json(names, this::file);
     }
 
-    /** Appends the predictions with the default device and threads. */
+    /** Appends the predictions with the default device, threads and batch size. */
     public Dataset<Row> transform(Dataset<Row> rows, String predictionColumn) {
-        return transform(rows, predictionColumn, null, null);
+        return transform(rows, predictionColumn, null, null, null);
     }
 
     /** Appends the predictions to the rows, which the model gets in the types of training. */
     public Dataset<Row> transform(
-            Dataset<Row> rows, String predictionColumn, @Nullable String device, @Nullable Integer threads) {
-        return PythonScoring.append(rows, trained, trained.input(rows, reading), predictionColumn, device, threads);
+            Dataset<Row> rows,
+            String predictionColumn,
+            @Nullable String device,
+            @Nullable Integer threads,
+            @Nullable Integer batchSize) {
+        return PythonScoring.append(
+                rows,
+                trained,
+                trained.model().input(rows, reading),
+                predictionColumn,
+                new Predictions.Options(device, threads, batchSize));
     }
 
     private static Configuration hadoop() {

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.backend.ModelInput;
 import org.quorumsgd.backend.python.Fingerprint;
 import org.quorumsgd.backend.saved.SavedRun;
+import org.quorumsgd.backend.saved.Shipped;
 import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.image.ImageReading;
@@ -47,7 +48,7 @@ import org.quorumsgd.values.ColumnType;
  * @param files name to content
  */
 record TrainedRun(
-        TrainedModel model,
+        Shipped<TrainedModel> shipped,
         @Nullable TableReading reading,
         String imageColumn,
         @Nullable ImageReading images,
@@ -69,6 +70,10 @@ record TrainedRun(
         files = Collections.unmodifiableMap(new TreeMap<>(files));
     }
 
+    TrainedModel model() {
+        return shipped.model();
+    }
+
     /** Reads a run directory, or the run of a saved model. */
     static TrainedRun read(String directory, Configuration hadoop) throws IOException {
         SavedRun evaluated = SavedRun.open(directory, hadoop, List.of());
@@ -77,7 +82,7 @@ record TrainedRun(
             saved.verify(SERVED);
         }
         return new TrainedRun(
-                saved.forNewRows().model(),
+                new Shipped<>(saved.forNewRows().model()),
                 saved.reading().orElse(null),
                 saved.configuration().value(Keys.DATA_IMAGE_COLUMN),
                 saved.preparation() == null ? saved.images() : null,
@@ -144,7 +149,7 @@ record TrainedRun(
 
     /** Returns the names of the feature columns in training. */
     List<String> featureNames() {
-        return model.input() instanceof ModelInput.Columns table
+        return model().input() instanceof ModelInput.Columns table
                 ? table.preparation().columns().stream()
                         .map(column -> column.name())
                         .distinct()
@@ -153,11 +158,13 @@ record TrainedRun(
     }
 
     Map<String, String> columnKinds() {
-        return model.input() instanceof ModelInput.Columns table ? ColumnTreatments.of(table.preparation()) : Map.of();
+        return model().input() instanceof ModelInput.Columns table
+                ? ColumnTreatments.of(table.preparation())
+                : Map.of();
     }
 
     Optional<String> labelName() {
-        return model.input() instanceof ModelInput.Columns table
+        return model().input() instanceof ModelInput.Columns table
                 ? Optional.of(table.preparation().label())
                 : Optional.empty();
     }
@@ -172,7 +179,7 @@ record TrainedRun(
                 .filter(column -> labelName().equals(Optional.of(column.name())))
                 .map(ColumnReading::type)
                 .findFirst()
-                .orElseGet(() -> model.classes().stream().allMatch(NUMBER.asMatchPredicate())
+                .orElseGet(() -> model().classes().stream().allMatch(NUMBER.asMatchPredicate())
                         ? ColumnType.NUMBER
                         : ColumnType.TEXT);
     }
@@ -181,7 +188,7 @@ record TrainedRun(
     TrainedRun withLabelType(ColumnType type) {
         Map<String, byte[]> all = new TreeMap<>(files);
         all.put(LABEL_TYPE, (type.name() + "\n").getBytes(StandardCharsets.UTF_8));
-        return new TrainedRun(model, reading, imageColumn, images, all);
+        return new TrainedRun(shipped, reading, imageColumn, images, all);
     }
 
     /** Makes a model of one feature column read that column. */

@@ -84,13 +84,13 @@ record Transformation(TrainedRun run, String featuresCol, Optional<ContributionC
                     Schemas.column(schema, featuresCol),
                     Schemas.find(schema, featuresCol).orElseThrow(),
                     images);
-            return RowScoring.append(rows, run.model(), pixels, added, outputs);
+            return RowScoring.append(rows, run.shipped(), pixels, added, outputs);
         }
         if (sources().size() == 1
                 && takesVectors()
                 && typeOf(schema, featuresCol).equals(SQLDataTypes.VectorType())) {
             ModelColumns vectors = ModelColumns.ofVectors(Schemas.column(schema, featuresCol), featuresCol);
-            return RowScoring.append(rows, run.model(), vectors, added, outputs);
+            return RowScoring.append(rows, run.shipped(), vectors, added, outputs);
         }
         return ofTable(rows, ((ModelInput.Columns) run.model().input()).preparation(), added, outputs);
     }
@@ -126,7 +126,7 @@ record Transformation(TrainedRun run, String featuresCol, Optional<ContributionC
                 .toArray(Column[]::new));
         ModelColumns features =
                 ModelColumns.ofTable(extended.schema(), renamed(trained, name -> temporary[names.indexOf(name)]));
-        return RowScoring.append(extended, run.model(), features, added, outputs)
+        return RowScoring.append(extended, run.shipped(), features, added, outputs)
                 .drop(temporary);
     }
 

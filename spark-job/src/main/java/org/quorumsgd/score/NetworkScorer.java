@@ -10,6 +10,7 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.quorumsgd.backend.saved.Shipped;
 import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.model.task.Classification;
 import org.quorumsgd.model.task.Regression;
@@ -38,7 +39,7 @@ record NetworkScorer(TrainedModel model, Optional<ContributionColumn> contributi
         OutputColumns outputs = outputs(model.task());
         return RowScoring.append(
                 given.table(),
-                model,
+                new Shipped<>(model),
                 features.and(given.label().map(RunRows.Label::withWeight).orElse(List.of())),
                 fields,
                 contributions.map(column -> column.after(outputs)).orElse(outputs),

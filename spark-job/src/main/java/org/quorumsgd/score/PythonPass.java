@@ -1,7 +1,6 @@
 package org.quorumsgd.score;
 
 import java.io.Serializable;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -10,7 +9,6 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.backend.python.Predictions;
-import org.quorumsgd.score.ScoredRows.Source;
 
 /**
  * Scores rows in a Python worker. Its first input is a struct of the model's columns.
@@ -18,9 +16,6 @@ import org.quorumsgd.score.ScoredRows.Source;
  * @param counter takes the statistics of the report; null under {@code transform}
  */
 record PythonPass(Predictions predictions, @Nullable Counter counter) implements RowPass {
-    private static final int CALL_BYTES = 4 << 20;
-    private static final int CALL_ROWS = 256;
-
     record Counter(PartitionTallies tallies, InputGaps gaps, PredictedClasses classes, PredictedNumbers numbers)
             implements Serializable {}
 
@@ -47,7 +42,7 @@ record PythonPass(Predictions predictions, @Nullable Counter counter) implements
     }
 
     private static final class Partition implements Iterator<InternalRow> {
-        private final Iterator<InternalRow> rows;
+        private final ReadAhead rows;
         private final Predictions.OfTask worker;
         private final PythonPass pass;
         private final int partition;
@@ -55,11 +50,11 @@ record PythonPass(Predictions predictions, @Nullable Counter counter) implements
         private final int columns;
         private final UnsafeProjection inputs;
         private final UnsafeProjection result;
-        private final List<InternalRow> read = new ArrayList<>();
-        private final List<Source> sources = new ArrayList<>();
+        private final JoinedRow joined = new JoinedRow();
         private List<UnsafeRow> predicted = List.of();
-        private Source reading = Source.current();
-        private int next;
+        private int readRows;
+        private long readBytes;
+        private boolean ended;
 
         Partition(
                 PythonPass pass,
@@ -67,7 +62,7 @@ record PythonPass(Predictions predictions, @Nullable Counter counter) implements
                 int partition,
                 UnsafeProjection inputs,
                 UnsafeProjection result) {
-            this.rows = rows;
+            this.rows = new ReadAhead(rows);
             this.worker = pass.predictions.open();
             this.pass = pass;
             this.partition = partition;
@@ -78,10 +73,10 @@ record PythonPass(Predictions predictions, @Nullable Counter counter) implements
 
         @Override
         public boolean hasNext() {
-            if (next == read.size()) {
+            if (rows.isUsedUp() && !ended) {
                 predictSome();
             }
-            return next < read.size();
+            return !rows.isUsedUp();
         }
 
         @Override
@@ -89,37 +84,29 @@ record PythonPass(Predictions predictions, @Nullable Counter counter) implements
             if (!hasNext()) {
                 throw new java.util.NoSuchElementException();
             }
-            sources.get(next).show();
+            UnsafeRow prediction = predicted.get(rows.place());
+            InternalRow row = rows.take();
             if (pass.counter != null) {
-                InternalRow given = inputs.apply(read.get(next));
+                InternalRow given = inputs.apply(row);
                 pass.counter.gaps.count(given.getStruct(0, columns), tally);
-                pass.counter.classes.count(given, predicted.get(next), tally);
-                pass.counter.numbers.count(predicted.get(next), tally.predictions);
+                pass.counter.classes.count(given, prediction, tally);
+                pass.counter.numbers.count(prediction, tally.predictions);
             }
-            return result.apply(new JoinedRow(read.get(next), predicted.get(next++)));
+            return result.apply(joined.apply(row, prediction));
         }
 
-        /** Sends whole minibatches, so that only a partition's last one is smaller. */
         private void predictSome() {
-            reading.show();
-            read.clear();
-            sources.clear();
-            next = 0;
-            List<UnsafeRow> sent = new ArrayList<>();
-            long bytes = 0;
-            while ((sent.size() % worker.batchSize() != 0 || (bytes < CALL_BYTES && sent.size() < CALL_ROWS))
-                    && rows.hasNext()) {
-                InternalRow row = rows.next();
-                UnsafeRow values = inputs.apply(row).getStruct(0, columns).copy();
-                read.add(row.copy());
-                sources.add(Source.current());
-                sent.add(values);
-                bytes += row instanceof UnsafeRow whole ? whole.getSizeInBytes() : values.getSizeInBytes();
-            }
-            reading = Source.current();
-            predicted = sent.isEmpty() ? List.of() : worker.of(sent);
-            if (sent.isEmpty()) {
+            readRows = 0;
+            readBytes = 0;
+            List<InternalRow> read = rows.read(row -> {
+                readBytes += (row instanceof UnsafeRow whole ? whole : inputs.apply(row)).getSizeInBytes();
+                return worker.wantsMore(++readRows, readBytes);
+            });
+            ended = read.isEmpty();
+            if (ended) {
                 pass.finish(partition, tally);
+            } else { // The projection reuses its row, so the stream must be lazy.
+                predicted = worker.of(read.stream().map(row -> inputs.apply(row).getStruct(0, columns))::iterator);
             }
         }
     }

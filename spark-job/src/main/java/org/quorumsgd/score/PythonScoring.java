@@ -5,26 +5,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.jspecify.annotations.Nullable;
 import org.quorumsgd.backend.python.Predictions;
 import org.quorumsgd.backend.python.TrainedModule;
 import org.quorumsgd.backend.saved.SavedRun;
+import org.quorumsgd.backend.saved.Shipped;
 import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.reading.TableReading;
 
 /** Applies the model of a run with {@code model.python} to rows. */
 public final class PythonScoring implements Scorer {
     private final TrainedModule trained;
-    private final @Nullable String device;
+    private final Predictions.Options options;
 
     /**
      * @param overrides the keys that the user has set for scoring, each {@code KEY=VALUE}
@@ -32,9 +32,16 @@ public final class PythonScoring implements Scorer {
      */
     public PythonScoring(SavedRun run, List<String> overrides) throws IOException {
         this.trained = TrainedModule.read(run);
-        this.device = overrides.stream().anyMatch(each -> each.strip().startsWith(Keys.PYTHON_DEVICE.name()))
-                ? run.configuration().value(Keys.PYTHON_DEVICE)
-                : null;
+        this.options = new Predictions.Options(
+                states(overrides, Keys.PYTHON_DEVICE) ? run.configuration().value(Keys.PYTHON_DEVICE) : null,
+                null,
+                states(overrides, Keys.EVALUATION_BATCH_SIZE)
+                        ? run.configuration().value(Keys.EVALUATION_BATCH_SIZE)
+                        : null);
+    }
+
+    private static boolean states(List<String> overrides, Key<?> key) {
+        return overrides.stream().anyMatch(each -> each.strip().startsWith(key.name()));
     }
 
     /**
@@ -45,11 +52,11 @@ public final class PythonScoring implements Scorer {
      */
     public static Dataset<Row> append(
             Dataset<Row> rows,
-            TrainedModule trained,
+            Shipped<TrainedModule> shipped,
             Column input,
             String predictionName,
-            @Nullable String device,
-            @Nullable Integer threads) {
+            Predictions.Options options) {
+        TrainedModule trained = shipped.model();
         List<StructField> fields = new ArrayList<>();
         List<String> taken = new ArrayList<>(List.of(rows.columns()));
         for (StructField prediction : trained.model().predictions().fields()) {
@@ -62,18 +69,13 @@ public final class PythonScoring implements Scorer {
             fields.add(DataTypes.createStructField(name, prediction.dataType(), true));
         }
         return RowScoring.append(
-                rows, List.of(input), fields, new PythonPass(predictions(rows, trained, input, device, threads), null));
+                rows, List.of(input), fields, new PythonPass(predictions(rows, shipped, input, options), null));
     }
 
     private static Predictions predictions(
-            Dataset<Row> rows,
-            TrainedModule trained,
-            Column input,
-            @Nullable String device,
-            @Nullable Integer threads) {
+            Dataset<Row> rows, Shipped<TrainedModule> shipped, Column input, Predictions.Options options) {
         StructType values = (StructType) rows.select(input).schema().fields()[0].dataType();
-        return trained.predictions(
-                JavaSparkContext.fromSparkContext(rows.sparkSession().sparkContext()), values, device, threads);
+        return Predictions.of(rows.sparkSession().sparkContext(), shipped, values, options);
     }
 
     /** Returns the kept columns of the rows with their predictions. */
@@ -111,7 +113,7 @@ public final class PythonScoring implements Scorer {
         Column input = trained.input(given.table(), Optional.empty());
         List<Column> inputs = new ArrayList<>(List.of(input));
         label(given).ifPresent(label -> inputs.addAll(label.columns()));
-        Predictions predictions = predictions(given.table(), trained, input, device, null);
+        Predictions predictions = predictions(given.table(), new Shipped<>(trained), input, options);
         PythonPass.Counter counter = new PythonPass.Counter(
                 tallies,
                 new InputGaps(predictions.values(), trained.model().layout().inputs()),

@@ -2,7 +2,6 @@ package org.quorumsgd.score;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -15,6 +14,7 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.backend.saved.Shipped;
 import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.platform.compat.Seqs;
 import org.quorumsgd.platform.compat.SparkLine;
@@ -32,7 +32,7 @@ public final class RowScoring {
     /** Returns the rows with the given fields behind their own columns. */
     public static Dataset<Row> append(
             Dataset<?> rows,
-            TrainedModel model,
+            Shipped<TrainedModel> model,
             ModelColumns features,
             List<StructField> fields,
             OutputColumns outputs) {
@@ -42,14 +42,12 @@ public final class RowScoring {
     /** @param counter takes the statistics of the rows in the same pass, if they are wanted */
     static Dataset<Row> append(
             Dataset<?> rows,
-            TrainedModel model,
+            Shipped<TrainedModel> model,
             ModelColumns features,
             List<StructField> fields,
             OutputColumns outputs,
             Tally.@Nullable Counter counter) {
-        Broadcast<TrainedModel> sent = JavaSparkContext.fromSparkContext(
-                        rows.sparkSession().sparkContext())
-                .broadcast(model);
+        Broadcast<TrainedModel> sent = model.in(rows.sparkSession().sparkContext());
         return append(rows, features.columns(), fields, new ScoringPass(sent, features.reader(), outputs, counter));
     }
 

@@ -7,12 +7,10 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.spark.TaskContext;
-import org.apache.spark.rdd.InputFileBlockHolder$;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.JoinedRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
-import org.apache.spark.unsafe.types.UTF8String;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.backend.saved.TrainedModel;
@@ -23,7 +21,7 @@ import org.quorumsgd.predict.RowModel;
 
 /** The rows of one partition with a model's predictions, computed batch by batch. The network is opened once, for the first batch. */
 final class ScoredRows implements Iterator<InternalRow> {
-    private final Iterator<InternalRow> rows;
+    private final ReadAhead rows;
     private final ScoringPass pass;
     private final TrainedModel model;
     private final Function<InternalRow, float[]> reader;
@@ -34,31 +32,14 @@ final class ScoredRows implements Iterator<InternalRow> {
     private final JoinedRow joined = new JoinedRow();
     private final Tally.@Nullable OfTask tally;
 
-    private final List<InternalRow> batch = new ArrayList<>();
     private final List<float[]> records = new ArrayList<>();
-    private final List<Source> sources = new ArrayList<>();
     private final Optional<ExactOffset> offset;
     private final double[] bases;
     private @Nullable NetworkComputation computation;
     private float[] outputs = new float[0];
     private float[] ofRow = new float[0];
-    private Source reading = Source.current();
-    private Source shown = reading;
-    private int next;
     private long scored;
     private boolean ended;
-
-    /** The file that a row came from. Spark keeps it in the thread for {@code input_file_name()}, and a batch reads ahead. */
-    record Source(UTF8String path, long start, long length) {
-        static Source current() {
-            InputFileBlockHolder$ holder = InputFileBlockHolder$.MODULE$;
-            return new Source(holder.getInputFilePath(), holder.getStartOffset(), holder.getLength());
-        }
-
-        void show() {
-            InputFileBlockHolder$.MODULE$.set(path.toString(), Math.max(0, start), length);
-        }
-    }
 
     /**
      * @param inputs selects the columns that the pass reads
@@ -72,7 +53,7 @@ final class ScoredRows implements Iterator<InternalRow> {
             UnsafeProjection inputs,
             int width,
             UnsafeProjection result) {
-        this.rows = rows;
+        this.rows = new ReadAhead(rows);
         this.pass = pass;
         this.model = pass.model().value();
         this.reader = pass.reader().open(model);
@@ -88,10 +69,10 @@ final class ScoredRows implements Iterator<InternalRow> {
 
     @Override
     public boolean hasNext() {
-        if (next == batch.size() && !ended) {
+        if (rows.isUsedUp() && !ended) {
             nextBatch();
         }
-        return next < batch.size();
+        return !rows.isUsedUp();
     }
 
     @Override
@@ -99,39 +80,21 @@ final class ScoredRows implements Iterator<InternalRow> {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
+        int next = rows.place();
         System.arraycopy(outputs, next * ofRow.length, ofRow, 0, ofRow.length);
         pass.outputs().write(model, records.get(next), ofRow, bases[next], values);
-        show(sources.get(next));
-        return result.apply(joined.apply(batch.get(next++), added));
+        return result.apply(joined.apply(rows.take(), added));
     }
 
     private void nextBatch() {
-        show(reading);
-        batch.clear();
-        sources.clear();
-        next = 0;
         records.clear();
-        while (batch.size() < model.batchSize() && rows.hasNext()) {
-            InternalRow row = rows.next();
-            InternalRow read = inputs.apply(row);
-            float[] record = reader.apply(read);
-            bases[batch.size()] = offset.isPresent() ? offset.get().base(record, 0) : 0;
-            if (tally != null) {
-                tally.count(record, bases[batch.size()], read);
-            }
-            records.add(record);
-            batch.add(row.copy());
-            sources.add(Source.current());
-        }
-        if (batch.isEmpty()) {
+        if (rows.read(this::add).isEmpty()) {
             ended = true;
             if (tally != null) {
                 tally.finish();
             }
             return;
         }
-        reading = Source.current();
-        shown = reading;
         RowModel ofTable = model.rows();
         outputs = ofTable != null
                 ? ofTable.outputs(records)
@@ -143,11 +106,16 @@ final class ScoredRows implements Iterator<InternalRow> {
         }
     }
 
-    private void show(Source source) {
-        if (!source.equals(shown)) {
-            shown = source;
-            source.show();
+    /** Returns whether the batch has room for another row. */
+    private boolean add(InternalRow row) {
+        InternalRow read = inputs.apply(row);
+        float[] record = reader.apply(read);
+        bases[records.size()] = offset.isPresent() ? offset.get().base(record, 0) : 0;
+        if (tally != null) {
+            tally.count(record, bases[records.size()], read);
         }
+        records.add(record);
+        return records.size() < model.batchSize();
     }
 
     private NetworkComputation computation() {

@@ -181,8 +181,7 @@ public record Interpreter(
         if (gpu.isPresent() && (device.equals("auto") || device.endsWith("?"))) {
             return device.equals("auto") ? "cuda" : "cuda?";
         }
-        // Scoring is forked only if it needs a library, and can then share the fork server of a fit.
-        return device.equals("auto") || (device.equals("cpu?") && environment.containsKey(IMPORTS)) ? "cpu" : device;
+        return device.equals("auto") || device.equals("cpu?") ? "cpu" : device;
     }
 
     private static String joined(Stream<String> paths) {

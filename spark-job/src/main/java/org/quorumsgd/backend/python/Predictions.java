@@ -1,18 +1,18 @@
 package org.quorumsgd.backend.python;
 
-import com.esotericsoftware.kryo.DefaultSerializer;
-import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import java.io.Serializable;
-import java.lang.ref.Cleaner;
 import java.util.List;
-import java.util.UUID;
+import org.apache.spark.SparkContext;
+import org.apache.spark.SparkFiles;
 import org.apache.spark.TaskContext;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.util.TaskCompletionListener;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.backend.saved.Shipped;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.arrow.ArrowInput;
 import org.quorumsgd.data.arrow.ArrowOutput;
@@ -22,23 +22,42 @@ import org.quorumsgd.engine.AssignedGpu;
  * Lets workers compute a model's predictions in Spark's tasks.
  *
  * @param values the columns that a worker gets
+ * @param statedBatchSize null lets {@code batching.py} choose
  */
-public record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructType values) implements Serializable {
-    private static final Cleaner CLEANER = Cleaner.create();
-    private static final IdleWorkers IDLE = new IdleWorkers();
+public record Predictions(
+        Broadcast<TrainedModule> sent,
+        Interpreter interpreter,
+        StructType values,
+        @Nullable Integer statedBatchSize) implements Serializable {
+    /** What the user has stated for inference. Null leaves a choice to Quorum. */
+    public record Options(
+            @Nullable String device,
+            @Nullable Integer threads,
+            @Nullable Integer batchSize) {
+        public Options {
+            if (device != null && !device.matches("[a-z]+(:\\d+)?")) {
+                throw InvalidInputException.of(
+                        "Invalid device: " + device + " (expected auto, or a device of PyTorch such as cpu or cuda)");
+            }
+            requirePositive("threads", threads);
+            requirePositive("batch_size", batchSize);
+        }
 
-    @DefaultSerializer(JavaSerializer.class) // Kryo by itself cannot make lists that do not change
-    record Sent(TrainedModule trained, UUID id) implements Serializable {
-        Sent(TrainedModule trained) {
-            this(trained, UUID.randomUUID());
+        private static void requirePositive(String name, @Nullable Integer value) {
+            if (value != null && value < 1) {
+                throw InvalidInputException.of("Invalid " + name + ": " + value + " (expected at least 1)");
+            }
         }
     }
 
-    /** Sends a model. The driver serves its values as long as a query refers to the result, even if Spark evicts the broadcast's object. */
-    static Broadcast<Sent> send(JavaSparkContext context, TrainedModule trained) {
-        Broadcast<Sent> sent = context.broadcast(new Sent(trained));
-        CLEANER.register(sent, () -> java.lang.ref.Reference.reachabilityFence(trained));
-        return sent;
+    /** @param values the type of {@link TrainedModule#input} */
+    public static Predictions of(
+            SparkContext context, Shipped<TrainedModule> shipped, StructType values, Options options) {
+        TrainedModule trained = shipped.model();
+        Interpreter interpreter = Interpreter.of(context, trained.configuration())
+                .importing(trained.model().code())
+                .forScoring(options.device, options.threads);
+        return new Predictions(shipped.in(context), interpreter, values, options.batchSize);
     }
 
     /** Takes a worker until the current task ends. */
@@ -47,7 +66,7 @@ public record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructT
     }
 
     private Worker start() {
-        TrainedModule trained = sent.value().trained;
+        TrainedModule trained = sent.value();
         return Worker.start(interpreter, worker -> {
             trained.model().buildTrained(worker);
             worker.send(
@@ -57,43 +76,64 @@ public record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructT
         });
     }
 
-    /** The worker of one task. */
+    /** The worker of one task. Its first call is short, for a query that wants only a few rows, and the later ones grow. */
     public static final class OfTask {
+        private static final int FIRST_ROWS = 256;
+        /** With fewer minibatches in a call, {@code batching.py} takes them as they come. */
+        private static final int FIRST_MINIBATCHES = 4;
+
+        private static final int MOST_ROWS = 1 << 14;
+        private static final int MOST_BYTES = 4 << 20;
+
         private final Worker worker;
         private final int batchSize;
         private final StructType values;
-        private final byte[] predictionSchema;
         private final UnsafeProjection copyPrediction;
-        private boolean sound = true;
+        private long wantedRows;
+        private long predictionBytes;
+        private boolean sound;
 
         private OfTask(Predictions of) {
-            Sent sent = of.sent.value();
-            StructType predictions = sent.trained.model().predictions();
-            this.batchSize = sent.trained.configuration().value(Keys.EVALUATION_BATCH_SIZE);
+            TrainedModule trained = of.sent.value();
+            StructType predictions = trained.model().predictions();
+            this.batchSize = of.statedBatchSize != null
+                    ? of.statedBatchSize
+                    : trained.configuration().value(Keys.EVALUATION_BATCH_SIZE);
+            this.wantedRows = Math.max(FIRST_ROWS, (long) FIRST_MINIBATCHES * batchSize);
             this.values = of.values;
-            this.predictionSchema = ArrowOutput.bytes(predictions, List.of());
             this.copyPrediction = UnsafeProjection.create(predictions);
-            this.worker = IDLE.take(sent.id).orElseGet(of::start);
+            // A JVM in local mode may see several Spark contexts, which have their own files.
+            Object model = List.of(SparkFiles.getRootDirectory(), of.sent.id(), of.interpreter);
+            this.worker = IdleWorkers.take(model).orElseGet(of::start);
             TaskContext.get().addTaskCompletionListener((TaskCompletionListener) task -> {
                 if (sound) {
-                    IDLE.giveBack(sent.id, worker);
+                    IdleWorkers.giveBack(model, worker);
                 } else {
                     worker.close();
                 }
             });
-        }
-
-        public int batchSize() {
-            return batchSize;
-        }
-
-        /** Returns one row of predictions for each given row. */
-        public List<UnsafeRow> of(List<UnsafeRow> rows) {
-            sound = false;
-            byte[] answer =
-                    worker.ask(byte[].class, "predict", ArrowOutput.bytes(values, rows), batchSize, predictionSchema);
+            worker.send(
+                    "begin_predictions",
+                    batchSize,
+                    of.statedBatchSize != null,
+                    ArrowOutput.bytes(predictions, List.of()));
             sound = true;
-            return ArrowInput.rows(answer, copyPrediction);
+        }
+
+        /** Returns whether a call of so many rows and bytes takes another row. Only a partition's last minibatch is not whole. */
+        public boolean wantsMore(int rows, long bytes) {
+            return rows % batchSize != 0 || (rows < wantedRows && bytes + rows * predictionBytes < MOST_BYTES);
+        }
+
+        /** Returns one row of predictions for each given row. There must be one. */
+        public List<UnsafeRow> of(Iterable<UnsafeRow> rows) {
+            sound = false;
+            byte[] answer = worker.ask(byte[].class, "predict", (Object) ArrowOutput.bytes(values, rows));
+            sound = true;
+            List<UnsafeRow> predicted = ArrowInput.rows(answer, copyPrediction);
+            predictionBytes = answer.length / predicted.size();
+            wantedRows = Math.max(wantedRows, Math.min(MOST_ROWS, 4 * wantedRows));
+            return predicted;
         }
     }
 }

@@ -1,5 +1,7 @@
 package org.quorumsgd.backend.python;
 
+import com.esotericsoftware.kryo.DefaultSerializer;
+import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
@@ -7,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -15,7 +16,6 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.Configuration;
@@ -30,6 +30,7 @@ import org.quorumsgd.data.reading.TableReading;
  *
  * @param configuration of its run
  */
+@DefaultSerializer(JavaSerializer.class) // Kryo by itself cannot make lists that do not change
 public record TrainedModule(Configuration configuration, PythonModel model, Model values) implements Serializable {
 
     /** The name of the column of a {@code predict} that returns no dict. */
@@ -97,29 +98,5 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
         }
         problems.throwIfAny();
         return functions.struct(values.toArray(Column[]::new));
-    }
-
-    /**
-     * Sends the model to the executors.
-     *
-     * @param values the type of {@link #input}
-     * @param device null chooses the GPU that Spark assigns
-     * @param threads null keeps the number of training
-     */
-    public Predictions predictions(
-            JavaSparkContext context, StructType values, @Nullable String device, @Nullable Integer threads) {
-        if (device != null && !device.matches("[a-z]+(:\\d+)?")) {
-            throw InvalidInputException.of(
-                    "Invalid device: " + device + " (expected auto, or a device of PyTorch such as cpu or cuda)");
-        }
-        if (threads != null && threads < 1) {
-            throw InvalidInputException.of("Invalid threads: " + threads + " (expected at least 1)");
-        }
-        return new Predictions(
-                Predictions.send(context, this),
-                Interpreter.of(context.sc(), configuration)
-                        .importing(model.code())
-                        .forScoring(device, threads),
-                values);
     }
 }

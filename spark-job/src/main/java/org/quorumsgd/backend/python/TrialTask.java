@@ -118,7 +118,7 @@ record TrialTask(
                 run.shapes(),
                 largest);
         StructType predictions = findings.predicts()
-                ? ArrowInput.schema(worker.ask(byte[].class, "predict", sample, batchSize, null))
+                ? ArrowInput.schema(worker.ask(byte[].class, "predicted_types", sample, batchSize))
                 : new StructType();
         List<Model> starts = new ArrayList<>();
         for (int agent = 0; agent < starts(configuration); agent++) {

@@ -56,31 +56,32 @@ final class Worker implements AutoCloseable {
         messages = process.messages();
     }
 
-    /** Starts a worker and prepares it. It is closed if that fails. */
+    /** Starts a worker that predicts, and prepares it. It is closed if that fails. */
     static <T> T start(Interpreter interpreter, Function<Worker, T> prepare) {
-        return start(interpreter, null, null, prepare);
+        return new Worker(interpreter, null).prepared(prepare);
     }
 
-    /**
-     * Does the same, with the {@link ReadyWorker} of a trial if there is one.
-     *
-     * @param watched the configuration of the run, if a {@link HangWatch} is wanted
-     */
+    /** Does the same for a run, with a {@link HangWatch}, and with the {@link ReadyWorker} of a trial if there is one. */
     static <T> T start(
-            Interpreter interpreter,
-            @Nullable UUID trial,
-            @Nullable Configuration watched,
-            Function<Worker, T> prepare) {
-        Worker worker = ReadyWorker.take(trial).orElseGet(() -> new Worker(interpreter, watched));
+            Interpreter interpreter, @Nullable UUID trial, Configuration configuration, Function<Worker, T> prepare) {
+        IdleWorkers.closeAll();
+        return ReadyWorker.take(trial)
+                .orElseGet(() -> new Worker(interpreter, configuration))
+                .prepared(worker -> {
+                    worker.watch(configuration);
+                    return prepare.apply(worker);
+                });
+    }
+
+    private <T> T prepared(Function<Worker, T> prepare) {
         boolean prepared = false;
         try {
-            Optional.ofNullable(watched).ifPresent(worker::watch);
-            T result = prepare.apply(worker);
+            T result = prepare.apply(this);
             prepared = true;
             return result;
         } finally {
             if (!prepared) {
-                worker.close();
+                close();
             }
         }
     }
@@ -237,6 +238,10 @@ final class Worker implements AutoCloseable {
     Worker wake() {
         WorkerGpus.take(this, gpu.stream().toList());
         return this;
+    }
+
+    boolean isClosed() {
+        return isClosed.get();
     }
 
     boolean isAlive() {

@@ -38,7 +38,7 @@ public final class ArrowOutput implements Closeable {
     }
 
     /** Returns the stream of a few rows. */
-    public static byte[] bytes(StructType schema, List<UnsafeRow> rows) {
+    public static byte[] bytes(StructType schema, Iterable<UnsafeRow> rows) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ArrowOutput out = new ArrowOutput(schema, bytes)) {
             for (UnsafeRow row : rows) {

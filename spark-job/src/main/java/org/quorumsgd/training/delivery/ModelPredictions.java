@@ -17,6 +17,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.backend.saved.SavedRun;
+import org.quorumsgd.backend.saved.Shipped;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.reading.SparkColumn;
 import org.quorumsgd.data.reading.TableReading;
@@ -96,7 +97,7 @@ public final class ModelPredictions {
         int[] classes = task.classes().stream().mapToInt(own.classes()::indexOf).toArray();
         return RowScoring.append(
                 rows,
-                run.forNewRows().model(),
+                new Shipped<>(run.forNewRows().model()),
                 ModelColumns.ofTable(rows.schema(), own),
                 List.of(DataTypes.createStructField(
                         name, DataTypes.createArrayType(DataTypes.DoubleType, false), false)),

@@ -36,7 +36,7 @@ public final class ArrowTable {
     private final RowCounts counts;
 
     /**
-     * Reads the table that a configuration names once.
+     * Reads the table that a configuration names once, unless many of its rows are copies.
      *
      * @throws InvalidInputException with every problem of the table
      */
@@ -47,9 +47,12 @@ public final class ArrowTable {
         SplitFitter fitter = new SplitFitter(table, opener.indices(session), configuration, precedent);
         this.names = ArrowColumns.selected(table.schema(), configuration, fitter.notFeatures());
         this.id = configuration.value(Keys.DATA_ID_COLUMN);
-        this.split = fitter.fit(names, names::equals);
-        this.rows = KeyedRows.of(table, test, names, id, split);
-        this.counts = count(rows);
+        TableSplit presumed = fitter.presumed(names, names::equals);
+        KeyedRows first = KeyedRows.of(table, test, names, id, presumed);
+        RowCounts counted = count(first);
+        this.split = counted.positions.showsDistinctRows() ? presumed : fitter.confirmed(presumed);
+        this.rows = split.equals(presumed) ? first : KeyedRows.of(table, test, names, id, split);
+        this.counts = split.equals(presumed) ? counted : count(rows);
         if (trainingRows() == 0) {
             throw InvalidInputException.of("Invalid number of training rows: 0 (expected at least 1)");
         }

@@ -8,10 +8,10 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RuntimeConfig;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
-import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.catalyst.expressions.XXH64;
 import org.apache.spark.sql.functions;
@@ -36,7 +36,7 @@ import org.quorumsgd.run.SplitRule;
  * so neither depends on files, partitions or order.
  *
  * @param schema of the selected columns
- * @param keyed has the columns {@link #HASH}, {@link #SPLIT}, {@link #VALUES}, the bytes of an {@code UnsafeRow}, and {@link #ID}
+ * @param keyed has the columns {@link #HASH}, {@link #SPLIT}, {@link #VALUES}, the bytes of an {@code UnsafeRow}, {@link #ID} and {@link #POSITION}
  */
 record KeyedRows(StructType schema, Dataset<Row> keyed) {
     static final int HASH = 0;
@@ -45,6 +45,9 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
 
     /** The text of {@code data.id-column}, by which an error names the row. Nothing else depends on it. */
     static final int ID = 3;
+
+    /** See {@link TableSplit#position}. */
+    static final int POSITION = 4;
 
     static final int TRAINING = 0;
     static final int VALIDATION = 1;
@@ -55,7 +58,11 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
             .add("hash", DataTypes.LongType)
             .add("split", DataTypes.IntegerType)
             .add("values", DataTypes.BinaryType)
-            .add("id", DataTypes.StringType);
+            .add("id", DataTypes.StringType)
+            .add("position", DataTypes.DoubleType);
+    private static final int MOST_COMPILED_COLUMNS = 500;
+    private static final String PROJECTIONS = "spark.sql.codegen.factoryMode";
+    private static final String SELECTED = "_quorum_values";
 
     /**
      * Keys the rows of a table and of its test file.
@@ -69,21 +76,39 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
             Optional<String> id,
             TableSplit split) {
         SparkSession session = table.sparkSession();
-        Dataset<Row> assigned = split.assigned(table);
+        Dataset<Row> assigned =
+                split.assigned(table, ArrowColumns.struct(table.schema(), names).as(SELECTED));
         Dataset<Row> rows = assigned.select(
-                ArrowColumns.struct(table.schema(), names),
+                functions.col(SELECTED),
                 functions.lower(functions.trim(TableSplit.part(assigned))),
-                text(table, id));
+                text(table, id),
+                TableSplit.position(assigned));
         StructType schema = ((StructType) rows.schema().fields()[0].dataType()).asNullable();
         if (test.isPresent()) {
             checkIntegers(test.get(), schema);
             Dataset<Row> other = split.assignedToTest(test.get());
             rows = rows.union(other.select(
-                    ArrowColumns.struct(other.schema(), names).cast(schema), TableSplit.part(other), text(other, id)));
+                    ArrowColumns.struct(other.schema(), names).cast(schema),
+                    TableSplit.part(other),
+                    text(other, id),
+                    TableSplit.position(other)));
         }
         Keying keying = new Keying(schema, split.rule());
-        JavaRDD<InternalRow> keyed = rows.queryExecution().toRdd().toJavaRDD().mapPartitions(keying::keyed);
+        JavaRDD<InternalRow> keyed =
+                computed(rows, table.schema().size() > MOST_COMPILED_COLUMNS).mapPartitions(keying::keyed);
         return new KeyedRows(schema, SparkLine.table(session, keyed.rdd(), KEYED));
+    }
+
+    /** Spark interprets the projections of a wide table, because the JVM takes far longer to compile their generated code than that saves. */
+    private static JavaRDD<InternalRow> computed(Dataset<Row> rows, boolean isWide) {
+        RuntimeConfig settings = rows.sparkSession().conf();
+        String before = settings.get(PROJECTIONS);
+        try {
+            settings.set(PROJECTIONS, isWide ? "NO_CODEGEN" : before);
+            return rows.queryExecution().toRdd().toJavaRDD(); // It keeps the settings of this moment.
+        } finally {
+            settings.set(PROJECTIONS, before);
+        }
     }
 
     private static Column text(Dataset<Row> table, Optional<String> column) {
@@ -129,7 +154,6 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
 
     private record Keying(StructType schema, SplitRule rule) implements Serializable {
         Iterator<InternalRow> keyed(Iterator<InternalRow> rows) {
-            UnsafeProjection unsafe = UnsafeProjection.create(schema);
             return new Iterator<>() {
                 @Override
                 public boolean hasNext() {
@@ -140,13 +164,14 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
                 public InternalRow next() {
                     InternalRow row = rows.next();
                     byte[] values =
-                            unsafe.apply(row.getStruct(0, schema.size())).copy().getBytes();
+                            ((UnsafeRow) row).getStruct(0, schema.size()).copy().getBytes();
                     long hash = XXH64.hashUnsafeBytes(values, Platform.BYTE_ARRAY_OFFSET, values.length, 0);
                     String said =
                             row.isNullAt(1) ? "null" : row.getUTF8String(1).toString();
                     UTF8String id =
                             row.isNullAt(2) ? null : row.getUTF8String(2).clone();
-                    return new GenericInternalRow(new Object[] {hash, split(said, hash), values, id});
+                    Double position = row.isNullAt(3) ? null : row.getDouble(3);
+                    return new GenericInternalRow(new Object[] {hash, split(said, hash), values, id, position});
                 }
             };
         }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.TreeMap;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.data.split.PositionSketch;
 
 /** What one pass over keyed rows finds: their numbers and size, a checksum, the training rows with the smallest hashes, and the largest. */
 final class RowCounts implements Serializable {
@@ -14,6 +15,7 @@ final class RowCounts implements Serializable {
     final long[] rows = new long[KeyedRows.SPLITS];
     final TreeMap<Long, byte[]> sample = new TreeMap<>();
 
+    final PositionSketch positions = new PositionSketch();
     final LargestRows largest;
     final ArrayShapes shapes;
     long bytes;
@@ -31,6 +33,7 @@ final class RowCounts implements Serializable {
 
         bytes += values.length;
         shapes.add(values);
+        positions.add(keyed, KeyedRows.POSITION);
         checksum += KeyedRows.checksum(keyed);
         if (split == KeyedRows.TRAINING) {
             offer(keyed.getLong(KeyedRows.HASH), values);
@@ -43,6 +46,7 @@ final class RowCounts implements Serializable {
         Arrays.setAll(rows, split -> rows[split] + other.rows[split]);
         bytes += other.bytes;
         shapes.add(other.shapes);
+        positions.add(other.positions);
         checksum += other.checksum;
         other.sample.forEach(this::offer);
         largest.add(other.largest);

@@ -67,7 +67,9 @@ final class ColumnSurvey implements Serializable {
                 }
                 return List.of(part).iterator();
             });
-            return parts.getNumPartitions() == 0 ? empty(names.length) : parts.treeReduce(ColumnSurvey::merged);
+            return parts.getNumPartitions() == 0
+                    ? empty(names.length)
+                    : parts.treeReduce(ColumnSurvey::merged, MergeTree.depth(parts));
         });
         Map<String, ColumnSurvey> surveys = new LinkedHashMap<>();
         for (int i = 0; i < names.length; i++) {

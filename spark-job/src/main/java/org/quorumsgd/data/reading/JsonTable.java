@@ -64,13 +64,16 @@ final class JsonTable {
         boolean keepsTexts = request.quirks().contains(Quirk.RAW_NESTED_VALUES);
         boolean isPlain = request.basic() || (keepsTexts && !request.isScored()) || isStated;
         if (isGeoJson || isDecoded || !isPlain || hasLines) { // This also limits the depth.
-            JsonShapes shapes = TaskErrors.unwrapped(() -> texts.apply(session)
-                    .select(col("value"), functions.input_file_name())
-                    .javaRDD()
-                    .treeAggregate(
-                            new JsonShapes(),
-                            (sum, row) -> sum.add(row.getString(0), row.getString(1)),
-                            JsonShapes::plus));
+            JsonShapes shapes = TaskErrors.unwrapped(() -> {
+                var lines = texts.apply(session)
+                        .select(col("value"), functions.input_file_name())
+                        .javaRDD();
+                return lines.treeAggregate(
+                        new JsonShapes(),
+                        (sum, row) -> sum.add(row.getString(0), row.getString(1)),
+                        JsonShapes::plus,
+                        MergeTree.depth(lines));
+            });
             List<String> notes = new ArrayList<>();
             if (isDecoded && encodings.contains(TextSample.WINDOWS.name())) {
                 notes.add(

@@ -75,19 +75,12 @@ public final class SplitFitter {
     }
 
     /**
-     * Fits the rule, which reads the table at most once unless it has a split column.
+     * Fits the rule, which reads the table at most once unless it has a split column. A random split presumes that the rows are distinct, so the
+     * caller must have the result {@link #confirmed} unless a {@link PositionSketch} of its own scan shows that they are.
      *
      * @param hashed the columns that {@link SplitBy#FEATURES} would hash
      * @param canHash whether the caller can hash just these columns instead, as an earlier run did
      * @throws InvalidInputException if the rows cannot be split as asked
-     */
-    public TableSplit fit(List<String> hashed, Predicate<List<String>> canHash) {
-        return confirmed(presumed(hashed, canHash));
-    }
-
-    /**
-     * Does the same as {@link #fit}, but presumes for a random split that the rows are distinct, which saves a scan. The caller must have the
-     * result {@link #confirmed} unless a {@link PositionSketch} of its own scan shows that they are.
      */
     public TableSplit presumed(List<String> hashed, Predicate<List<String>> canHash) {
         if (isBound) {

@@ -11,6 +11,7 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.reading.TableReading;
@@ -52,7 +53,12 @@ public record TableSplit(
 
     /** Adds the name of each row's part to the training table, as far as {@link SplitRule#part} needs it, and the row's time. */
     public Dataset<Row> assigned(Dataset<Row> table) {
-        return timed(withParts(table));
+        return timed(withParts(table, table.schema()));
+    }
+
+    /** Does the same, and adds a further column on the way. Spark then copies a wide table's columns once less. */
+    public Dataset<Row> assigned(Dataset<Row> table, Column further) {
+        return timed(withParts(table.select(col("*"), further), table.schema()));
     }
 
     /** Does the same, and appends the rows of {@code data.test-path}. */
@@ -61,7 +67,7 @@ public record TableSplit(
         return test.map(more -> rows.unionByName(assignedToTest(more), true)).orElse(rows);
     }
 
-    private Dataset<Row> withParts(Dataset<Row> table) {
+    private Dataset<Row> withParts(Dataset<Row> table, StructType own) {
         if (rule.by() == SplitBy.NONE) {
             return table.withColumn(PART, nameOf(Part.TRAINING));
         }
@@ -72,7 +78,7 @@ public record TableSplit(
                 .when(col(POSITION).geq(rule.trainingEnd()), nameOf(Part.VALIDATION))
                 .otherwise(nameOf(Part.TRAINING));
         boolean draws = Double.isFinite(rule.trainingEnd());
-        return table.withColumn(POSITION, draws ? Positions.of(table.schema(), rule) : lit(0.0))
+        return table.withColumn(POSITION, draws ? Positions.of(own, rule) : lit(0.0))
                 .withColumn(PART, when(isOpen(), drawn).otherwise(given()));
     }
 

@@ -12,7 +12,7 @@ from torch import Tensor, nn
 from quorumsgd.torch.definition import tensors
 
 _OWN_ATTRIBUTES = frozenset(vars(nn.Module()))
-_BLOCK = 1 << 22
+_ROW_WORDS = 4099  # a prime, so that no column is one of the tensor
 
 
 def same_bits(one: Tensor, other: Tensor) -> bool:
@@ -27,17 +27,20 @@ def _bytes(tensor: Tensor) -> Tensor:
 
 
 def digest(tensor: Tensor) -> int:
-    """Returns a CRC of a tensor's bits, which stands in for a copy in a comparison."""
-    return zlib.crc32(_bytes(tensor.cpu()).numpy())
+    """Returns a CRC of a tensor's bits, which stands in for a copy in a comparison.
+
+    Of a large one it takes the sums of rows and of columns, which are far quicker and need not leave the device.
+    """
+    content = _bytes(tensor)
+    whole = len(content) - len(content) % (4 * _ROW_WORDS) if content.storage_offset() % 4 == 0 else 0
+    words = content[:whole].view(torch.int32).view(-1, _ROW_WORDS) if whole else None
+    sums = [] if words is None else [_bytes(words.sum(axis, dtype=torch.int32)) for axis in (0, 1)]
+    return zlib.crc32(torch.cat([*sums, content[whole:]]).cpu().numpy())
 
 
 def checksum(tensor: Tensor) -> tuple[int, ...]:
-    """Returns sums of a tensor's bits. They show a write through `.data`, which leaves no other trace."""
-    content = _bytes(tensor)
-    words = (
-        content.view(torch.int32) if len(content) and len(content) % 4 == content.storage_offset() % 4 == 0 else content
-    )
-    return (*tensor.shape, *(int(block.sum(dtype=torch.int64)) for block in words.split(_BLOCK)))
+    """It shows a write through `.data`, which leaves no other trace."""
+    return *tensor.shape, digest(tensor)
 
 
 def checksums(module: nn.Module, without: Collection[str] = ()) -> dict[str, tuple[int, ...]]:

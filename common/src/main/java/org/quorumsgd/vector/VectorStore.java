@@ -15,8 +15,8 @@ public interface VectorStore {
         }
 
         @Override
-        public <R> R whole(String what, WholeWork<R> work) {
-            return work.get();
+        public <R> List<R> wholes(String what, List<WholeWork<R>> works) {
+            return works.stream().map(Supplier::get).toList();
         }
 
         @Override
@@ -36,7 +36,12 @@ public interface VectorStore {
     SliceFunction.Result map(String what, List<Vector> inputs, SliceFunction function);
 
     /** Does it where there is room for a few whole vectors. */
-    <R> R whole(String what, WholeWork<R> work);
+    default <R> R whole(String what, WholeWork<R> work) {
+        return wholes(what, List.of(work)).get(0);
+    }
+
+    /** Does the same with several works, which may run in different places at one time. */
+    <R> List<R> wholes(String what, List<WholeWork<R>> works);
 
     /** A vector from elsewhere as one of this store. */
     Vector hold(Vector vector);

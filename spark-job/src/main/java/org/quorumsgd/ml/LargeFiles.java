@@ -19,14 +19,26 @@ final class LargeFiles {
 
     private final Map<String, TemporaryFile> copies = new TreeMap<>();
 
+    private final boolean mayLink;
+
+    /** @param mayLink whether nobody will write to the originals again */
+    LargeFiles(boolean mayLink) {
+        this.mayLink = mayLink;
+    }
+
     /** Copies a file if it is large, and returns whether it was. The copy is deleted with this object, or with the JVM. */
     boolean take(FileSystem system, FileStatus file, String name) throws IOException {
         if (file.getLen() < LEAST_BYTES) {
             return false;
         }
-        TemporaryFile copy = TemporaryFile.create();
-        try (InputStream in = system.open(file.getPath())) {
-            copy.write(in);
+        Optional<TemporaryFile> linked = mayLink && system.getUri().getScheme().equals("file")
+                ? TemporaryFile.linkedTo(Path.of(file.getPath().toUri().getPath()))
+                : Optional.empty();
+        TemporaryFile copy = linked.orElseGet(TemporaryFile::create);
+        if (linked.isEmpty()) {
+            try (InputStream in = system.open(file.getPath())) {
+                copy.write(in);
+            }
         }
         copies.put(name, copy);
         return true;

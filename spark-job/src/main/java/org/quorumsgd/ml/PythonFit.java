@@ -112,7 +112,7 @@ public final class PythonFit {
                                 configuration,
                                 (planner, view) -> planner.withAgents(
                                         request(), view.sparkSession().sparkContext()),
-                                PythonRun::read))
+                                (path, hadoop) -> PythonRun.read(path, hadoop, !fit.isKept())))
                 .warningIfLong(
                         fit.isKept()
                                 ? null

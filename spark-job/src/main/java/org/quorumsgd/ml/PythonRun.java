@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
@@ -24,14 +25,18 @@ import org.quorumsgd.store.mlflow.FitRecord;
 
 /** A finished run with {@code model.python} in memory, for the Python class {@code QuorumTorchModel}, for which alone it is public. */
 public final class PythonRun {
-    private final Shipped<TrainedModule> trained;
+    private final Supplier<TrainedModule> later;
     private final Optional<TableReading> reading;
     private final Map<String, byte[]> files;
     private final LargeFiles large;
+    private @Nullable Shipped<TrainedModule> shipped;
 
     private PythonRun(
-            TrainedModule trained, Optional<TableReading> reading, Map<String, byte[]> files, LargeFiles large) {
-        this.trained = new Shipped<>(trained);
+            Supplier<TrainedModule> later,
+            Optional<TableReading> reading,
+            Map<String, byte[]> files,
+            LargeFiles large) {
+        this.later = later;
         this.reading = reading;
         this.files = files;
         this.large = large;
@@ -39,22 +44,24 @@ public final class PythonRun {
 
     /** Reads a run directory, or the run of a saved model. */
     public static PythonRun load(String path) throws IOException {
-        return read(path, hadoop());
+        return read(path, hadoop(), false);
     }
 
     /** Does the same with a run that has ended early. */
     public static PythonRun loadUnfinished(String path) throws IOException {
-        return of(SavedRun.openUnfinished(path, hadoop(), List.of()));
+        return of(SavedRun.openUnfinished(path, hadoop(), List.of()), false);
     }
 
-    static PythonRun read(String path, Configuration hadoop) throws IOException {
-        return of(SavedRun.openUnfinished(path, hadoop, List.of()).finished("unfinished=True"));
+    /** @param isTemporary whether the directory is about to be deleted */
+    static PythonRun read(String path, Configuration hadoop, boolean isTemporary) throws IOException {
+        return of(SavedRun.openUnfinished(path, hadoop, List.of()).finished("unfinished=True"), isTemporary);
     }
 
-    private static PythonRun of(SavedRun evaluated) throws IOException {
+    private static PythonRun of(SavedRun evaluated, boolean isTemporary) throws IOException {
         SavedRun saved = evaluated.finalRun(List.of());
-        LargeFiles large = new LargeFiles();
-        return new PythonRun(TrainedModule.read(saved), saved.reading(), TrainedRun.filesOf(evaluated, large), large);
+        LargeFiles large = new LargeFiles(isTemporary);
+        Map<String, byte[]> files = TrainedRun.filesOf(evaluated, large);
+        return new PythonRun(TrainedModule.readLater(saved, large::find), saved.reading(), files, large);
     }
 
     /** Returns whether a directory holds a saved stage rather than a run. */
@@ -103,12 +110,20 @@ public final class PythonRun {
             @Nullable String device,
             @Nullable Integer threads,
             @Nullable Integer batchSize) {
+        Shipped<TrainedModule> trained = shipped();
         return PythonScoring.append(
                 rows,
                 trained,
                 trained.model().input(rows, reading),
                 predictionColumn,
                 new Predictions.Options(device, threads, batchSize));
+    }
+
+    private synchronized Shipped<TrainedModule> shipped() {
+        if (shipped == null) {
+            shipped = new Shipped<>(later.get());
+        }
+        return shipped;
     }
 
     private static Configuration hadoop() {

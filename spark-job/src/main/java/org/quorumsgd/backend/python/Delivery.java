@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
@@ -16,6 +18,8 @@ import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
+import org.quorumsgd.platform.io.HadoopFile;
+import org.quorumsgd.platform.io.HadoopFiles;
 import org.quorumsgd.platform.resources.GrantedCompute;
 import org.quorumsgd.store.RunDirectory;
 import org.quorumsgd.vector.HeapVector;
@@ -54,10 +58,8 @@ public record Delivery(PythonProblem problem, long step, boolean isDeterministic
             return List.of();
         }
         Layout layout = problem.trial().model().layout();
-        Model saved;
-        try (InputStream in = directory.files().open(PythonModel.WEIGHTS)) {
-            saved = layout.read(PythonModel.WEIGHTS, in);
-        }
+        HadoopFile weights =
+                HadoopFiles.of(context.hadoopConfiguration()).file(new Path(directory.path(), PythonModel.WEIGHTS));
         int tasks = mayCrowdAGpu(context)
                 ? 1
                 : (int) Math.min(problem.rows().agents(), 1 + reported.count() / ROWS_PER_TASK);
@@ -68,10 +70,10 @@ public record Delivery(PythonProblem problem, long step, boolean isDeterministic
                 problem.configuration(),
                 tasks,
                 "held-out rows",
-                (worker, task) -> here(worker, saved, task, tasks));
+                (worker, task) -> here(worker, weights, task, tasks));
         Found first = found.get(0);
         if (problem.settles()) {
-            Model settled = new Model(saved.parameters(), HeapVector.owning(first.buffers));
+            Model settled = new Model(read(weights).parameters(), HeapVector.owning(first.buffers));
             directory.writeModel(
                     Map.of(PythonModel.WEIGHTS, out -> layout.write(out, settled)),
                     directory.files().checksums());
@@ -123,13 +125,24 @@ public record Delivery(PythonProblem problem, long step, boolean isDeterministic
         return Notice.warning("The saved model is not the one that was evaluated: " + found);
     }
 
-    private Found here(Worker worker, Model saved, int task, int tasks) {
+    private Model read(HadoopFile weights) {
+        try (InputStream in = weights.open()) {
+            return problem.trial().model().layout().read(PythonModel.WEIGHTS, in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The executor reads the file while the worker builds the model. */
+    private Found here(Worker worker, HadoopFile weights, int task, int tasks) {
         HeldOutRows rows = new HeldOutRows(problem, worker);
         worker.send("require_versions", problem.trial().model().versions());
         problem.trial().findings().allowIn(worker);
         problem.trial().model().buildTrained(worker);
         worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());
         worker.send("at_step", step);
+        worker.flush();
+        Model saved = read(weights);
         float[] buffers = problem.settles() ? rows.settled(saved.parameters(), saved.statistics()) : new float[0];
         worker.send("restore", saved.parameters(), problem.settles() ? buffers : saved.statistics());
         EvaluationSums sums = EvaluationSums.ZERO;

@@ -69,6 +69,7 @@ public record Predictions(
         TrainedModule trained = sent.value();
         return Worker.start(interpreter, worker -> {
             trained.model().buildTrained(worker);
+            worker.flush(); // It builds the model while this JVM fetches the values.
             worker.send(
                     "restore", trained.values().parameters(), trained.values().statistics());
             AssignedGpu.warnIfUnused(worker.ask(String.class, "device_type"));

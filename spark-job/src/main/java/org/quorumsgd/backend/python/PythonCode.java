@@ -29,12 +29,14 @@ import org.quorumsgd.data.PerCommand;
 @SuppressWarnings("ArrayRecordComponent") // nobody compares them
 public record PythonCode(String reference, byte[] content, List<String> arguments) implements Serializable {
     private static final Pattern FILE = Pattern.compile("(.+\\.py)(:\\w+)|(.+\\.pkl)");
-    /** The bytes of a pickle in which it names its adapter, before any weights that it may hold. */
+    /** The bytes of a pickle in which it names its libraries, before any weights that it may hold. */
     private static final int BEGINNING = 1 << 16;
 
     private static final PerCommand<String, byte[]> FILES = new PerCommand<>();
 
-    private static final String HUGGING_FACE = "quorumsgd.torch.adapters.huggingface";
+    /** The adapter, or the library, but not sentence_transformers or a path. */
+    private static final Pattern HUGGING_FACE =
+            Pattern.compile("quorumsgd\\.torch\\.adapters\\.huggingface|(?<![\\w/-])transformers(?![\\w/-])");
 
     /** @throws InvalidInputException if the configuration names a file that cannot be read */
     public static PythonCode read(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
@@ -114,11 +116,13 @@ public record PythonCode(String reference, byte[] content, List<String> argument
         }
     }
 
-    /** Returns the modules that take seconds to import, and that loading a pickle would import before any of the user's code runs. */
+    /**
+     * Returns the modules that take seconds to import, and that every worker would import again. They read the environment then, so none are
+     * imported ahead of code that may set it first.
+     */
     Optional<String> libraries() {
-        return reference.endsWith(".pkl")
-                        && new String(content, 0, Math.min(content.length, BEGINNING), StandardCharsets.ISO_8859_1)
-                                .contains(HUGGING_FACE)
+        String text = new String(content, 0, Math.min(content.length, BEGINNING), StandardCharsets.ISO_8859_1);
+        return HUGGING_FACE.matcher(text).find() && !text.contains("environ")
                 ? Optional.of(
                         "transformers.modeling_utils transformers.models.auto.modeling_auto transformers.optimization")
                 : Optional.empty();

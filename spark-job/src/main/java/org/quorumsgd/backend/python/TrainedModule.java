@@ -3,12 +3,17 @@ package org.quorumsgd.backend.python;
 import com.esotericsoftware.kryo.DefaultSerializer;
 import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -24,6 +29,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.arrow.ArrowColumns;
 import org.quorumsgd.data.reading.TableReading;
+import org.quorumsgd.run.Checksums;
 
 /**
  * A PyTorch model with its trained values, which can be applied to rows.
@@ -61,6 +67,31 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
         PythonModel.requireFamily(run);
         PythonModel model = PythonModel.read(run);
         return new TrainedModule(run.configuration(), model, model.values(run));
+    }
+
+    /**
+     * Checks the files now, but reads the values only when the result is asked for, which a caller that wants just the module never does.
+     *
+     * @param copies finds a local copy of a file, which outlasts the run's directory
+     */
+    public static Supplier<TrainedModule> readLater(SavedRun run, Function<String, Optional<Path>> copies)
+            throws IOException {
+        if (copies.apply(PythonModel.WEIGHTS).isEmpty() || !run.directory().has(Checksums.FILE)) {
+            TrainedModule now = read(run);
+            return () -> now;
+        }
+        PythonModel.requireFamily(run);
+        PythonModel model = PythonModel.read(run);
+        Configuration configuration = run.configuration();
+        run.verify(PythonModel.WEIGHTS);
+        return () -> {
+            try (InputStream in =
+                    Files.newInputStream(copies.apply(PythonModel.WEIGHTS).orElseThrow())) {
+                return new TrainedModule(configuration, model, model.layout().read(PythonModel.WEIGHTS, in));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
     }
 
     /** Returns the name of a predicted column if the user calls {@link #PREDICTION} by another name. */

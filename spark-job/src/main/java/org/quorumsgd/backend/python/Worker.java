@@ -110,6 +110,11 @@ final class Worker implements AutoCloseable {
     /** Does the same, but the call begins now, and not with the next one that is awaited. */
     synchronized void begin(String function) {
         send(function);
+        flush();
+    }
+
+    /** Lets the calls that have been sent begin. */
+    synchronized void flush() {
         isAwaited = true;
         try {
             messages.flush();

@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,14 +73,18 @@ final class ShardTasks {
         this.marks = newGroup();
     }
 
-    /** How many tasks share the slices of vectors so long: no more than can be at work at a time. */
+    /** How many tasks share the slices of vectors so long. */
     int tasksFor(int coordinates) {
-        int slots = context.isLocal() ? localSlots() : Math.max(1, placement.slots());
-        return Math.min(Math.min(agents, slots), Slices.count(coordinates));
+        return Math.min(tasksAtATime(), Slices.count(coordinates));
     }
 
-    /** Of the numbers below count. */
+    int tasksAtATime() {
+        return Math.min(agents, context.isLocal() ? localSlots() : Math.max(1, placement.slots()));
+    }
+
+    /** Of the numbers below count, which are those of agents. */
     <R> List<Done<R>> run(String what, int count, Order.Work<Integer, R> work) {
+        Objects.checkIndex(count - 1, agents);
         return run(what, IntStream.range(0, count).boxed().toList(), work, false);
     }
 

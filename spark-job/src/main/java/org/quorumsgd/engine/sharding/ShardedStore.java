@@ -1,6 +1,7 @@
 package org.quorumsgd.engine.sharding;
 
 import java.io.Serializable;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -52,8 +53,17 @@ final class ShardedStore implements VectorStore {
     }
 
     @Override
-    public <R> R whole(String what, WholeWork<R> work) {
-        return workers.run(what, 1, task -> work.get()).get(0).answer();
+    public <R> List<R> wholes(String what, List<WholeWork<R>> works) {
+        List<R> results = new ArrayList<>();
+        while (results.size() < works.size()) {
+            int first = results.size();
+            workers.run(
+                            what,
+                            Math.min(works.size() - first, workers.tasksAtATime()),
+                            task -> works.get(first + task).get())
+                    .forEach(done -> results.add(done.answer()));
+        }
+        return results;
     }
 
     /** Each task reads its own slices of a stored vector that it can reach, such as a checkpoint's. Any other stays on the driver's disk. */

@@ -12,7 +12,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -39,8 +41,10 @@ public final class TemporaryFile implements AutoCloseable {
     private final Cleaner.Cleanable cleanable;
 
     private TemporaryFile(boolean unlinks) throws IOException {
-        Path name =
-                Files.createTempFile(LocalDirectories.emptiest(), "quorum-", "").toRealPath();
+        this(Files.createTempFile(LocalDirectories.emptiest(), "quorum-", "").toRealPath(), unlinks);
+    }
+
+    private TemporaryFile(Path name, boolean unlinks) throws IOException {
         channel = AsynchronousFileChannel.open(
                 name,
                 Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE),
@@ -58,6 +62,16 @@ public final class TemporaryFile implements AutoCloseable {
             return new TemporaryFile(UNLINKS);
         } catch (IOException e) {
             throw unwritable(e);
+        }
+    }
+
+    /** Returns one that shares the content of a file, or nothing if that lies on another file system. */
+    public static Optional<TemporaryFile> linkedTo(Path file) {
+        try {
+            Path name = LocalDirectories.largest().toRealPath().resolve("quorum-" + UUID.randomUUID());
+            return Optional.of(new TemporaryFile(Files.createLink(name, file), UNLINKS));
+        } catch (IOException e) {
+            return Optional.empty();
         }
     }
 

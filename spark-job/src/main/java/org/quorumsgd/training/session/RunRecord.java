@@ -29,7 +29,6 @@ import org.quorumsgd.run.StalenessHistogram;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.run.TimeParts;
 import org.quorumsgd.store.RunDirectory;
-import org.quorumsgd.store.UnwrittenException;
 import org.quorumsgd.training.experiment.Experiment;
 import org.quorumsgd.training.plan.PlannedRun;
 import org.quorumsgd.training.plan.RecordedRun;
@@ -124,13 +123,7 @@ final class RunRecord {
 
     /** Writes the delivered model in all its forms. */
     void trained(TrainingRun.Outcome outcome, VectorStore store) throws IOException {
-        SaveModel.Saved saved = store.whole(
-                "the model's files",
-                new SaveModel(directory, loaded.modelFiles().apply(outcome.task()), outcome.model()));
-        if (!saved.failure().isEmpty()) {
-            throw new UnwrittenException(saved.failure());
-        }
-        quorumSha256 = saved.sha256();
+        quorumSha256 = new SaveModel(directory, loaded.modelFiles().apply(outcome.task()), outcome.model()).in(store);
     }
 
     /** Writes the final evaluation of the delivered model. */

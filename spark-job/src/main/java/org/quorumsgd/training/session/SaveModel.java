@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
@@ -22,13 +23,13 @@ import org.quorumsgd.vector.VectorStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the reported model in all its forms, here or in a task. A failure to write is an answer, as in {@link SaveAgent}. */
-final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
+/** Writes the reported model in all its forms, here or in two tasks. A failure to write is an answer, as in {@link SaveAgent}. */
+final class SaveModel implements Serializable {
     private static final long serialVersionUID = 1L;
     private static final Logger LOG = LoggerFactory.getLogger(SaveModel.class);
 
     /** @param failure why the files could not be written; empty where they were */
-    record Saved(String sha256, String failure) implements Serializable {}
+    private record Saved(String sha256, String failure) implements Serializable {}
 
     /** A task opens it anew. */
     private final transient @Nullable RunDirectory opened;
@@ -46,34 +47,53 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
         this.model = model;
     }
 
-    @Override
-    public Saved get() {
+    /** Returns the hash of the parameters. */
+    String in(VectorStore store) throws UnwrittenException {
+        List<Saved> saved = store.wholes(
+                "the model's files", List.of(() -> saved(RunDirectory::write), () -> saved(this::writeFiles)));
+        for (Saved each : saved) {
+            if (!each.failure.isEmpty()) {
+                throw new UnwrittenException(each.failure);
+            }
+        }
+        return saved.get(0).sha256;
+    }
+
+    private interface Part {
+        String write(RunDirectory directory, Vector parameters) throws IOException;
+    }
+
+    private Saved saved(Part part) {
         try {
-            RunDirectory directory = opened != null ? opened : inTask(path, fence);
             // A task leaves the slices where they are, and a writer that needs all values fetches them.
-            Vector parameters = opened == null
-                    ? model.parameters()
-                    : HeapVector.owning(model.parameters().hostValues());
-            String sha256 = directory.write(parameters);
-            long values = (long) parameters.length() + model.statistics().length();
-            Map<String, RunDirectory.Content> contents = new LinkedHashMap<>();
-            for (Map.Entry<String, ModelWriter> file : files.entrySet()) {
-                Optional<String> obstacle = file.getValue().obstacle(values);
-                if (obstacle.isPresent()) {
-                    LOG.warn("{} is not written: {}", file.getKey(), obstacle.get());
-                } else {
-                    contents.put(file.getKey(), out -> file.getValue().write(out, parameters, model.statistics()));
-                }
-            }
-            if (!contents.isEmpty()) {
-                directory.writeModel(contents, Checksums.NONE);
-            }
-            return new Saved(sha256, "");
+            return new Saved(
+                    opened == null
+                            ? part.write(inTask(path, fence), model.parameters())
+                            : part.write(
+                                    opened, HeapVector.owning(model.parameters().hostValues())),
+                    "");
         } catch (UnwrittenException e) {
             return new Saved("", String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private String writeFiles(RunDirectory directory, Vector parameters) throws IOException {
+        long values = (long) parameters.length() + model.statistics().length();
+        Map<String, RunDirectory.Content> contents = new LinkedHashMap<>();
+        for (Map.Entry<String, ModelWriter> file : files.entrySet()) {
+            Optional<String> obstacle = file.getValue().obstacle(values);
+            if (obstacle.isPresent()) {
+                LOG.warn("{} is not written: {}", file.getKey(), obstacle.get());
+            } else {
+                contents.put(file.getKey(), out -> file.getValue().write(out, parameters, model.statistics()));
+            }
+        }
+        if (!contents.isEmpty()) {
+            directory.writeModel(contents, Checksums.NONE);
+        }
+        return "";
     }
 
     /**

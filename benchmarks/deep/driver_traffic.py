@@ -1,7 +1,7 @@
 """Counts the bytes that the driver sends for a start, a restart and `transform`, in models of 25 million parameters.
 
-`ss` reads the counters of the driver's TCP connections. The start lasts until the first checkpoint, and the rest of a
-fit is mostly the check of the saved model. A restart is what a fit with a killed executor sends more than one without.
+`ss` reads the counters of the driver's TCP connections. The start lasts until the first checkpoint.
+A restart is what a fit with a killed executor sends more than one without.
 """
 
 import argparse

@@ -26,8 +26,8 @@ TABLE = pa.table(
 )
 
 
-def predicted(predict, table=TABLE, **options):
-    """Returns the predictions, and the minibatches that `predict` has seen."""
+def predicted(predict, *tables, micro_batch_size=None, **options):
+    """Returns the predictions for some calls of one partition, and the minibatches that `predict` has seen."""
 
     def loss(model, rows):
         return model(rows["x"][:, None]).square().mean()
@@ -37,10 +37,12 @@ def predicted(predict, table=TABLE, **options):
         getattr(model, "seen", []).append(rows.arrow)
         return result
 
-    agent = Agent({"model": lambda: nn.Linear(1, 1), "loss": loss, "predict": watched}, TABLE.slice(0, 32).to_pydict())
+    parts = {"model": lambda: nn.Linear(1, 1), "loss": loss, "predict": watched, "micro_batch_size": micro_batch_size}
+    agent = Agent(parts, TABLE.slice(0, 32).to_pydict())
     agent.transform(TABLE.slice(0, 1).to_pydict())
     seen = agent.network.module.seen = []
-    return Batching(agent.network, SIZE, **options).predict(table)["prediction"].to_numpy(), seen
+    batching = Batching(agent.network, SIZE, **options)
+    return np.concatenate([batching.predict(each)["prediction"] for each in tables or [TABLE]]), seen
 
 
 def doubled(model, rows):
@@ -55,11 +57,12 @@ def test_a_small_model_gets_large_minibatches():
     found, seen = predicted(doubled)
 
     np.testing.assert_array_equal(found, 2 * TABLE["x"].to_numpy())
-    assert [len(each) for each in seen] == [SIZE, 8, 8, ROWS - SIZE]
+    assert [len(each) for each in seen] == [8, 4, 8, ROWS]
 
 
 def test_a_stated_size_holds():
     assert max(map(len, predicted(doubled, is_stated=True)[1])) == SIZE
+    assert max(map(len, predicted(doubled, micro_batch_size=12)[1])) == 12
 
 
 @pytest.mark.parametrize("library", [torch, np])
@@ -81,7 +84,7 @@ def test_rows_of_similar_length_meet_and_return_to_their_places():
 def test_longer_rows_come_in_smaller_minibatches():
     long = pa.table({"x": TABLE["x"], "words": pa.array([[1] * 2000] * ROWS)})
 
-    _, seen = predicted(lambda model, rows: padded(rows).sum(1), pa.concat_tables([TABLE, long]))
+    _, seen = predicted(lambda model, rows: padded(rows).sum(1), TABLE, long)
 
     assert max(len(each) for each in seen if len(each["words"][0]) == 2000) < 400 < max(map(len, seen))
 
@@ -104,9 +107,30 @@ def test_a_model_that_depends_on_its_minibatch_keeps_it(predict):
     np.testing.assert_array_equal(np.delete(found, range(2 * SIZE, 4 * SIZE)), np.concatenate(expected))
 
 
+def test_padding_is_probed_when_it_first_occurs():
+    even = pa.table({"x": TABLE["x"][:160], "words": pa.array([[1, 2]] * 160)})
+
+    found, _ = predicted(lambda model, rows: padded(rows).mean(1), even, TABLE)
+
+    np.testing.assert_array_equal(found[160:], predicted(lambda model, rows: padded(rows).mean(1))[0])
+
+
+def test_a_rare_value_that_needs_much_memory_brings_small_minibatches_back(capsys):
+    rare = pa.table({"x": np.where(np.arange(ROWS) == 77, 1e6, 1).astype("float32"), "words": [[1]] * ROWS})
+
+    def padded_candidates(model, rows):
+        return torch.empty(rows.size, max(1, int(rows["x"].max())))[:, 0].zero_() + rows["x"]
+
+    found, seen = predicted(padded_candidates, rare, owns_process=True)
+
+    np.testing.assert_array_equal(found, rare["x"])
+    assert max(map(len, seen)) == SIZE
+    assert "Minibatches keep 16 rows" in capsys.readouterr().err
+
+
 def test_half_precision_counts_as_rounding():
     def rounded(model, rows):
-        return (padded(rows).bfloat16().sum(1).float()) * (1 + 1e-2 * (rows.size == 8))
+        return (padded(rows).bfloat16().sum(1).float()) * (1 + 1e-2 * (rows.size == 4))
 
     assert max(map(len, predicted(rounded)[1])) > SIZE
 

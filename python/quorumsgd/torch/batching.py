@@ -2,7 +2,7 @@
 
 import itertools
 import sys
-from collections.abc import Iterator
+from contextlib import nullcontext
 from typing import NamedTuple
 
 import numpy as np
@@ -23,6 +23,8 @@ _MOST_ROWS = 8192
 # A CPU computes fastest in its caches. A GPU may serve several workers.
 _HOST_BYTES = 32 << 20
 _SHARE_OF_A_GPU = 1 / 32
+# A minibatch that needs this much has values that the probe has not met.
+_MOST_HOST_BYTES = 512 << 20
 # The share of a column's largest value that rounding may explain.
 _ROUNDING, _ROUNDING_IN_HALF_PRECISION = 1e-4, 5e-2
 
@@ -32,78 +34,88 @@ class _Room(NamedTuple):
 
     rows: int
     length: int
+    allows_padding: bool
 
 
 class Batching:
     """Predicts the rows of one partition. The minibatches depend on these rows alone, so a repeated task has the same.
 
-    It begins with minibatches of `size` rows in their order, as in the run's evaluations. A probe then predicts a few
-    of these rows again by themselves. If that changes nothing, rows of similar length are put together, and as many
-    as a little memory holds, unless the size is stated. If it fails, all goes on as it began.
+    A probe predicts a few rows together, and some of them by themselves. If both agree, rows of similar length are put
+    together, and as many as a little memory holds, unless their number is stated. If they differ, or once anything has
+    failed, minibatches have `size` rows in their order, as in the run's evaluations.
     """
 
-    def __init__(self, network: Network, size: int, schema: pa.Schema | None = None, *, is_stated: bool = False):
+    def __init__(
+        self,
+        network: Network,
+        size: int,
+        schema: pa.Schema | None = None,
+        *,
+        is_stated: bool = False,
+        owns_process: bool = False,
+    ) -> None:
         """Without a schema, the predictions decide their types."""
-        self._network, self._schema, self._is_stated = network, schema, is_stated
+        self._network, self._schema = network, schema
         self._size = size if is_stated else network.definition.evaluated_at_once(size)
-        self._may_probe = self._size > 1 and footprint.is_measurable()
+        self._most = self._size if is_stated or network.definition.micro_batch_size else _MOST_ROWS
+        self._limits_memory = owns_process and network.device.type == "cpu"
+        self._keeps_order = self._size == 1 or not footprint.is_measurable()
         self._room: _Room | None = None
 
     def predict(self, table: pa.Table) -> pa.Table:
         """Returns the predictions in the order of the rows."""
-        rows, done = table.combine_chunks().to_batches()[0], []
-        places = np.arange(len(rows))
-        if probes := self._may_probe and len(rows) >= _WORTH_A_PROBE * self._size:
-            done.append(self._of(rows, [places[: self._size]]))
-            places = places[self._size :]
+        rows = table.combine_chunks().to_batches()[0]
         try:
-            if probes:
-                self._room = self._probe(rows.slice(0, self._size), done[0])
-            if self._room:
-                return self._joined([*done, self._sorted(rows, places, self._room)])
+            if not self._keeps_order and (predicted := self._regrouped(rows)) is not None:
+                return predicted
         except Exception as error:  # A mistake of the model comes again below.
-            self._room = None
+            self._keeps_order = True
             print(f"Minibatches keep {self._size} rows, after a {type(error).__name__}", file=sys.stderr)
-        return self._joined([*done, self._of(rows, np.split(places, range(self._size, len(places), self._size)))])
+        return self._of(rows, np.split(np.arange(len(rows)), range(self._size, len(rows), self._size)))
+
+    def _regrouped(self, rows: pa.RecordBatch) -> pa.Table | None:
+        lengths, room = self._lengths(rows), self._room
+        order, is_even = (-lengths).argsort(kind="stable"), lengths.min() == lengths.max()
+        if room is None or not (is_even or room.allows_padding):
+            if len(rows) < _WORTH_A_PROBE * self._size:
+                return None
+            room = self._room = self._probe(rows, lengths, order[::-1])
+        if room is None:
+            self._keeps_order = True
+            return None
+        minibatches, begin = [], 0
+        while begin < len(order):
+            size = max(self._size, room.rows * room.length // max(room.length, int(lengths[order[begin]])))
+            minibatches.append(order[begin : begin + size])
+            begin += size
+        with footprint.limited(_MOST_HOST_BYTES) if self._limits_memory and room.rows > self._size else nullcontext():
+            predicted = self._of(rows, minibatches)
+        return predicted if is_even else predicted.take(order.argsort())
 
     def _of(self, rows: pa.RecordBatch, minibatches: list[Numbers]) -> pa.Table:
         found = determinism.allowing(lambda: predictions.of(self._network, map(rows.take, minibatches), self._schema))
-        return self._joined([pa.Table.from_batches([each]) for each in found])
-
-    def _joined(self, tables: list[pa.Table]) -> pa.Table:
-        """A minibatch that holds only None has no type of its own."""
+        tables = [pa.Table.from_batches([each]) for each in found]
+        # A minibatch that holds only None has no type of its own.
         return pa.concat_tables(tables) if self._schema else pa.concat_tables(tables, promote_options="permissive")
 
-    def _probe(self, rows: pa.RecordBatch, predicted: pa.Table) -> _Room | None:
+    def _probe(self, rows: pa.RecordBatch, lengths: Numbers, rising: Numbers) -> _Room | None:
         """Returns nothing if a row's prediction depends on its neighbours, their padding or a random draw."""
-        self._may_probe, lengths = False, self._lengths(rows)
-        # The shortest lose the most padding. In reverse, none keeps its place by being the first.
-        few = lengths.argsort(kind="stable")[: min(_PROBED_ROWS, len(rows) // 2)][::-1]
-        alone = self._of(rows, [few])
-        needed = footprint.of(lambda: self._of(rows, [few]))  # What only a worker's first call needs must not count.
+        # The longest rows would be slow, but one must be longer than the shortest.
+        last = min(len(rows) - 1, max(3 * len(rows) // 4, int((lengths == lengths.min()).sum())))
+        probed = rising[np.linspace(0, last, min(_PROBED_ROWS, self._size), dtype=np.int64)]
+        shorter = np.flatnonzero(lengths[probed] < lengths[probed[-1]])
+        # In reverse, they lose their places too.
+        few = (shorter if len(shorter) else np.arange(len(probed)))[: len(probed) // 2][::-1]
+        together, alone = self._of(rows, [probed]).take(few), self._of(rows, [probed[few]])
+        needed = footprint.of(lambda: self._of(rows, [probed]))  # What only a first call needs must not count.
         rounding = _ROUNDING_IN_HALF_PRECISION if needed.has_half_precision else _ROUNDING
-        together = predicted.take(few).combine_chunks().to_batches()[0]
-        pairs = zip(alone.cast(together.schema).combine_chunks().to_batches()[0], together, strict=True)
-        if not all(_agree(*pair, rounding) for pair in pairs):
+        columns = (each.cast(together.schema).combine_chunks().to_batches()[0] for each in (together, alone))
+        if not all(map(_agree, *columns, itertools.repeat(rounding))):
             return None
-        fitting = len(few) * _budget(self._network.device) // max(1, needed.peak_bytes)
+        fitting = len(probed) * _budget(self._network.device) // max(1, needed.peak_bytes)
         # A power of two hides the few bytes by which two measurements may differ.
-        most = min(_MOST_ROWS, 1 << max(0, fitting.bit_length() - 1))
-        return _Room(self._size if self._is_stated else most, int(lengths[few].max()))
-
-    def _sorted(self, rows: pa.RecordBatch, places: Numbers, room: _Room) -> pa.Table:
-        lengths = self._lengths(rows)[places]
-        order = (-lengths).argsort(kind="stable")
-
-        def minibatches() -> Iterator[Numbers]:
-            begin = 0
-            while begin < len(order):
-                size = max(self._size, room.rows * room.length // max(room.length, int(lengths[order[begin]])))
-                yield places[order[begin : begin + size]]
-                begin += size
-
-        predicted = self._of(rows, list(minibatches()))
-        return predicted if lengths.min() == lengths.max() else predicted.take(order.argsort())
+        most = min(self._most, 1 << max(0, fitting.bit_length() - 1))
+        return _Room(most, int(lengths[probed[-1]]), len(shorter) > 0)
 
     def _lengths(self, rows: pa.RecordBatch) -> Numbers:
         """Returns a measure of each row's inputs that may differ in size, which is at least 1."""

@@ -1,9 +1,12 @@
-"""Measures the memory that some work allocates, whatever else the machine does."""
+"""Measures and limits the memory that some work allocates, whatever else the machine does."""
 
 import itertools
+import sys
 import threading
 import tracemalloc
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
 from typing import Any, NamedTuple
 
 import torch
@@ -42,3 +45,20 @@ def of(work: Callable[[], object]) -> Footprint:
         of_tensors + (of_python if of_python >= _LEAST_PYTHON_BYTES else 0),
         any(_HALF_PRECISION.intersection(event.dtypes()) for event in events),
     )
+
+
+@contextmanager
+def limited(further_bytes: int) -> Iterator[None]:
+    """On Linux, any thread's allocation beyond these raises an error, where a container would kill the process."""
+    if sys.platform != "linux":
+        yield
+        return
+    import resource
+
+    before = resource.getrlimit(resource.RLIMIT_DATA)
+    limit = further_bytes + (int(Path("/proc/self/status").read_text().partition("VmData:")[2].split()[0]) << 10)
+    resource.setrlimit(resource.RLIMIT_DATA, (limit if before[0] < 0 else min(limit, before[0]), before[1]))
+    try:
+        yield
+    finally:
+        resource.setrlimit(resource.RLIMIT_DATA, before)

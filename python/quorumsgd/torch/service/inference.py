@@ -66,7 +66,7 @@ class Inference:
     def begin_predictions(self, batch_size: int, is_stated: bool, schema_stream: bytes) -> None:
         """Begins a partition."""
         schema = pa.ipc.open_stream(schema_stream).schema
-        self._batching = Batching(self._building.network, batch_size, schema, is_stated=is_stated)
+        self._batching = Batching(self._building.network, batch_size, schema, is_stated=is_stated, owns_process=True)
 
     def predict(self, stream: bytes) -> bytes:
         """Returns the predictions for the partition's next rows."""

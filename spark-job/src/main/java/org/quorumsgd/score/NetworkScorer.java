@@ -10,11 +10,11 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.unsafe.types.UTF8String;
-import org.quorumsgd.backend.saved.Shipped;
 import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.model.task.Classification;
 import org.quorumsgd.model.task.Regression;
 import org.quorumsgd.model.task.Task;
+import org.quorumsgd.platform.driver.Shipped;
 
 /** Writes a network's {@code prediction} and, for a classifier, the {@code probability} of each class. */
 record NetworkScorer(TrainedModel model, Optional<ContributionColumn> contributions) implements Scorer {

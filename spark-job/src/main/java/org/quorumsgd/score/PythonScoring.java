@@ -14,12 +14,12 @@ import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.backend.python.Predictions;
 import org.quorumsgd.backend.python.TrainedModule;
 import org.quorumsgd.backend.saved.SavedRun;
-import org.quorumsgd.backend.saved.Shipped;
 import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.reading.TableReading;
+import org.quorumsgd.platform.driver.Shipped;
 
 /** Applies the model of a run with {@code model.python} to rows. */
 public final class PythonScoring implements Scorer {

@@ -14,10 +14,10 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.backend.saved.Shipped;
 import org.quorumsgd.backend.saved.TrainedModel;
 import org.quorumsgd.platform.compat.Seqs;
 import org.quorumsgd.platform.compat.SparkLine;
+import org.quorumsgd.platform.driver.Shipped;
 
 /**
  * Adds a model's predictions to a DataFrame, for {@code score} and {@code transform} alike. As with {@code withColumn}, the other columns

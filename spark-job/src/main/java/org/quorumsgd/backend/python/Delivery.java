@@ -73,7 +73,11 @@ public record Delivery(PythonProblem problem, long step, boolean isDeterministic
                 (worker, task) -> here(worker, weights, task, tasks));
         Found first = found.get(0);
         if (problem.settles()) {
-            Model settled = new Model(read(weights).parameters(), HeapVector.owning(first.buffers));
+            Model settled;
+            try (InputStream in = directory.files().open(PythonModel.WEIGHTS)) {
+                settled =
+                        new Model(layout.read(PythonModel.WEIGHTS, in).parameters(), HeapVector.owning(first.buffers));
+            }
             directory.writeModel(
                     Map.of(PythonModel.WEIGHTS, out -> layout.write(out, settled)),
                     directory.files().checksums());
@@ -125,9 +129,15 @@ public record Delivery(PythonProblem problem, long step, boolean isDeterministic
         return Notice.warning("The saved model is not the one that was evaluated: " + found);
     }
 
-    private Model read(HadoopFile weights) {
+    /** Returns the buffers if they have been settled. */
+    private float[] restore(HeldOutRows rows, HadoopFile weights) {
         try (InputStream in = weights.open()) {
-            return problem.trial().model().layout().read(PythonModel.WEIGHTS, in);
+            return problem.trial().model().layout().read(PythonModel.WEIGHTS, in, saved -> {
+                float[] stored = saved.statistics().hostValues();
+                float[] buffers = problem.settles() ? rows.settled(saved.parameters(), stored) : stored;
+                rows.worker().send("restore", saved.parameters(), buffers);
+                return problem.settles() ? buffers : new float[0];
+            });
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -142,9 +152,7 @@ public record Delivery(PythonProblem problem, long step, boolean isDeterministic
         worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());
         worker.send("at_step", step);
         worker.flush();
-        Model saved = read(weights);
-        float[] buffers = problem.settles() ? rows.settled(saved.parameters(), saved.statistics()) : new float[0];
-        worker.send("restore", saved.parameters(), problem.settles() ? buffers : saved.statistics());
+        float[] buffers = restore(rows, weights);
         EvaluationSums sums = EvaluationSums.ZERO;
         for (int agent = task; agent < problem.rows().agents(); agent += tasks) {
             String name = Split.VALIDATION.label() + agent;

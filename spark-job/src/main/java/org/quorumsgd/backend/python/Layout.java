@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -204,6 +205,14 @@ public record Layout(
      * @throws InvalidInputException if it holds other tensors
      */
     Model read(String file, InputStream in) throws IOException {
+        return read(
+                file,
+                in,
+                values -> new Model(DriverVector.of(values.parameters()), DriverVector.of(values.statistics())));
+    }
+
+    /** Does the same into files that last as long as some work uses them. */
+    <T> T read(String file, InputStream in, Function<Model, T> work) throws IOException {
         try (FileVector ofParameters = FileVector.unfilled(dimension());
                 FileVector statistics = FileVector.of(new ZeroVector(statisticsLength()))) {
             Map<String, Integer> begins = begins(tensors());
@@ -228,7 +237,7 @@ public record Layout(
                     statistics.write(remaindersBegin() + 2 * begin, FloatBuffer.wrap(rest));
                 }
             });
-            return new Model(DriverVector.of(ofParameters), DriverVector.of(statistics));
+            return work.apply(new Model(ofParameters, statistics));
         }
     }
 

@@ -11,12 +11,12 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.backend.saved.Shipped;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.arrow.ArrowInput;
 import org.quorumsgd.data.arrow.ArrowOutput;
 import org.quorumsgd.engine.AssignedGpu;
+import org.quorumsgd.platform.driver.Shipped;
 
 /**
  * Lets workers compute a model's predictions in Spark's tasks.

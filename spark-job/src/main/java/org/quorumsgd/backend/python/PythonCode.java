@@ -34,9 +34,12 @@ public record PythonCode(String reference, byte[] content, List<String> argument
 
     private static final PerCommand<String, byte[]> FILES = new PerCommand<>();
 
-    /** The adapter, or the library, but not sentence_transformers or a path. */
-    private static final Pattern HUGGING_FACE =
-            Pattern.compile("quorumsgd\\.torch\\.adapters\\.huggingface|(?<![\\w/-])transformers(?![\\w/-])");
+    private static final String ADAPTER = "quorumsgd.torch.adapters.huggingface";
+
+    /** It is not part of a longer name or of a path. */
+    private static final Pattern LIBRARY = Pattern.compile("(?<![\\w/-])transformers(?![\\w/-])");
+
+    private static final Pattern SETS_UP = Pattern.compile("\\b(environ|putenv|dotenv|sys\\.path|unsloth)\\b");
 
     /** @throws InvalidInputException if the configuration names a file that cannot be read */
     public static PythonCode read(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
@@ -118,11 +121,13 @@ public record PythonCode(String reference, byte[] content, List<String> argument
 
     /**
      * Returns the modules that take seconds to import, and that every worker would import again. They read the environment then, so none are
-     * imported ahead of code that may set it first.
+     * imported ahead of the user's own code if that may set it first.
      */
     Optional<String> libraries() {
         String text = new String(content, 0, Math.min(content.length, BEGINNING), StandardCharsets.ISO_8859_1);
-        return HUGGING_FACE.matcher(text).find() && !text.contains("environ")
+        return text.contains(ADAPTER)
+                        || (LIBRARY.matcher(text).find()
+                                && !SETS_UP.matcher(text).find())
                 ? Optional.of(
                         "transformers.modeling_utils transformers.models.auto.modeling_auto transformers.optimization")
                 : Optional.empty();

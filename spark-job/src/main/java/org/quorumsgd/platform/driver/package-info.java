@@ -1,5 +1,5 @@
 /**
- * The process in which a command runs: its exit code, signals, versions and event logs, and its end on YARN.
+ * The process in which a command runs: its exit code, signals, versions and event logs, the models that it broadcasts, and its end on YARN.
  *
  * <p>This package is internal (docs/api.md).
  */

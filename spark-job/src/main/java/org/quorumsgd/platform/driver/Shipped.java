@@ -1,4 +1,4 @@
-package org.quorumsgd.backend.saved;
+package org.quorumsgd.platform.driver;
 
 import java.io.Serializable;
 import java.lang.ref.Cleaner;

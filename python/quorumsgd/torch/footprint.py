@@ -27,7 +27,7 @@ class Footprint(NamedTuple):
 
 def is_measurable() -> bool:
     """Returns False while the user measures with the same tools."""
-    return not (torch.autograd._profiler_enabled() or tracemalloc.is_tracing())
+    return not (torch.autograd._profiler_enabled() or tracemalloc.is_tracing())  # type: ignore[attr-defined]
 
 
 def of(work: Callable[[], object]) -> Footprint:

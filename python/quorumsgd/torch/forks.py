@@ -1,11 +1,12 @@
 """Forks an executor's workers from one process that has imported PyTorch. ForkServer.java is the other half."""
 
-import importlib
 import json
 import os
+import sys
 import warnings
 from contextlib import suppress
 from typing import Any, BinaryIO
+from zipimport import zipimporter
 
 
 def serve(requests: BinaryIO, answers: BinaryIO) -> tuple[BinaryIO, BinaryIO]:
@@ -33,7 +34,7 @@ def serve(requests: BinaryIO, answers: BinaryIO) -> tuple[BinaryIO, BinaryIO]:
             _close(own_error, *theirs)
             requests.close()
             answers.close()
-            importlib.invalidate_caches()
+            _forget_directories()
             return os.fdopen(own_input, "rb"), os.fdopen(own_output, "wb")
         exit_codes.pop(worker, None)
         _close(own_input, own_output, own_error)
@@ -41,6 +42,13 @@ def serve(requests: BinaryIO, answers: BinaryIO) -> tuple[BinaryIO, BinaryIO]:
         requests.readline()  # The executor has opened them.
         _close(*theirs)
     os._exit(0)
+
+
+def _forget_directories() -> None:
+    """Lets imports find files that have been added. `invalidate_caches` would also read the large jar again."""
+    for path, finder in list(sys.path_importer_cache.items()):
+        if not isinstance(finder, zipimporter):
+            del sys.path_importer_cache[path]
 
 
 def _ended() -> dict[int, int]:

@@ -11,10 +11,10 @@ import org.apache.hadoop.fs.permission.FsPermission;
 import org.quorumsgd.platform.io.Umask;
 
 /** Hadoop's local file system keeps checksums: .crc files beside ours, lines held back in 512-byte chunks. Not this one. */
-final class PlainFileSystem {
+public final class PlainFileSystem {
     private PlainFileSystem() {}
 
-    static FileSystem of(Path path, Configuration hadoop) throws IOException {
+    public static FileSystem of(Path path, Configuration hadoop) throws IOException {
         FileSystem found;
         try {
             found = path.getFileSystem(hadoop);

@@ -7,6 +7,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.TaskContext;
 import org.quorumsgd.engine.TaskHadoop;
+import org.quorumsgd.store.PlainFileSystem;
 
 /** Minibatches in one file each, written where the tasks run. */
 final class MinibatchFiles {
@@ -19,7 +20,7 @@ final class MinibatchFiles {
 
     /** Writes all of a partition; whichever attempt of a task is first with a file, the bytes are the same. */
     static void write(String folder, Iterator<Assembled> minibatches) throws IOException {
-        FileSystem files = new Path(folder).getFileSystem(TaskHadoop.configuration());
+        FileSystem files = PlainFileSystem.of(new Path(folder), TaskHadoop.configuration());
         long attempt = TaskContext.get().taskAttemptId();
         while (minibatches.hasNext()) {
             Assembled minibatch = minibatches.next();

@@ -1,0 +1,36 @@
+"""The scripts that a user would run in place of Quorum's commands.
+
+plain.py score SUBJECT MODEL ROWS TO
+plain.py export RUN TO
+"""
+
+import shutil
+import sys
+from pathlib import Path
+
+
+def score(subject: str, model: str, rows: str, to: str) -> None:
+    import kinds
+    from pyspark import cloudpickle
+
+    cloudpickle.register_pickle_by_value(kinds)
+    with kinds.session() as spark:
+        kinds.SUBJECTS[subject].plain_load(model)(spark.read.parquet(rows)).write.mode("overwrite").parquet(to)
+
+
+def export(run: str, to: str) -> None:
+    import pandas as pd
+
+    Path(to).mkdir(exist_ok=True)
+    for file in [*Path(run).glob("*.csv"), *Path(run).glob("*.npy")]:
+        shutil.copy(file, to)
+        if file.suffix == ".csv":
+            pd.read_csv(file).to_parquet(Path(to, f"{file.stem}.parquet"))
+    rounds = pd.read_csv(Path(run, "rounds.csv"))
+    curves = rounds.plot(x="round", y=["train_loss", "test_loss", "test_error", "spread"], subplots=True)
+    for suffix in ("svg", "png"):
+        curves[0].figure.savefig(Path(to, f"curves.{suffix}"))
+
+
+if __name__ == "__main__":
+    globals()[sys.argv[1]](*sys.argv[2:])

@@ -45,6 +45,7 @@ def test_a_wide_table_gives_the_rows_of_a_narrow_one(spark):
 
     one, other = (estimator.fit(rows) for rows in (narrow, wide))
 
+    assert spark.conf.get("spark.sql.codegen.factoryMode", None) is None
     assert one._json("manifest.json")["data_checksums"] == other._json("manifest.json")["data_checksums"]
     assert one.summary["quorum_sha256"] == other.summary["quorum_sha256"]
 

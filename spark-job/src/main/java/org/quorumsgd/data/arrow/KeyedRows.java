@@ -8,7 +8,6 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.RuntimeConfig;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
@@ -26,6 +25,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.reading.TableReading;
 import org.quorumsgd.data.reading.TaskErrors;
+import org.quorumsgd.data.reading.WideTables;
 import org.quorumsgd.data.split.TableSplit;
 import org.quorumsgd.platform.compat.SparkLine;
 import org.quorumsgd.random.RandomStreams;
@@ -60,8 +60,6 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
             .add("values", DataTypes.BinaryType)
             .add("id", DataTypes.StringType)
             .add("position", DataTypes.DoubleType);
-    private static final int MOST_COMPILED_COLUMNS = 500;
-    private static final String PROJECTIONS = "spark.sql.codegen.factoryMode";
     private static final String SELECTED = "_quorum_values";
 
     /**
@@ -95,20 +93,8 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
         }
         Keying keying = new Keying(schema, split.rule());
         JavaRDD<InternalRow> keyed =
-                computed(rows, table.schema().size() > MOST_COMPILED_COLUMNS).mapPartitions(keying::keyed);
+                WideTables.computed(rows, table.schema().size()).toJavaRDD().mapPartitions(keying::keyed);
         return new KeyedRows(schema, SparkLine.table(session, keyed.rdd(), KEYED));
-    }
-
-    /** Spark interprets the projections of a wide table, because the JVM takes far longer to compile their generated code than that saves. */
-    private static JavaRDD<InternalRow> computed(Dataset<Row> rows, boolean isWide) {
-        RuntimeConfig settings = rows.sparkSession().conf();
-        String before = settings.get(PROJECTIONS);
-        try {
-            settings.set(PROJECTIONS, isWide ? "NO_CODEGEN" : before);
-            return rows.queryExecution().toRdd().toJavaRDD(); // It keeps the settings of this moment.
-        } finally {
-            settings.set(PROJECTIONS, before);
-        }
     }
 
     private static Column text(Dataset<Row> table, Optional<String> column) {

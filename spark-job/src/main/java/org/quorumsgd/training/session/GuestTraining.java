@@ -24,6 +24,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Notice;
+import org.quorumsgd.data.reading.WideTables;
 import org.quorumsgd.engine.Cancellation;
 import org.quorumsgd.engine.ExecutorWait;
 import org.quorumsgd.engine.SparkDefaults;
@@ -140,7 +141,7 @@ public final class GuestTraining {
     /** Makes rows of the caller a table of this training. They are computed with the settings of the caller's session. */
     public Dataset<Row> register(Dataset<Row> rows, String name) {
         SparkSession.setActiveSession(rows.sparkSession());
-        RDD<InternalRow> computed = rows.queryExecution().toRdd();
+        RDD<InternalRow> computed = WideTables.computed(rows, rows.schema().size());
         SparkSession.setActiveSession(session);
         Dataset<Row> table = SparkLine.table(session, computed, rows.schema());
         table.createOrReplaceTempView(name);

@@ -54,7 +54,6 @@ def test_the_trial_needs_no_more_memory_than_it_reports(optimizer):
         peak.write("5")  # resets the peak of this process
 
     _, findings = tried(
-        5,
         model=lambda: torch.nn.Linear(64, outputs, bias=False),
         loss=lambda model, rows: model(rows["pixels"]).square().mean(),
         predict=None,

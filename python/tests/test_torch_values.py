@@ -5,6 +5,7 @@ import decimal
 import math
 import pickle
 import random
+import traceback
 
 import pyarrow as pa
 import pytest
@@ -114,8 +115,10 @@ def test_the_functions_receive_what_collect_returns(spark, tmp_path, seed, zone,
         )
 
     def loss(model, batch):
-        with (tmp_path / "seen").open("ab") as file:
-            pickle.dump(seen(batch), file)
+        # The trial's fingerprint flips a flag that is constant in its minibatch, and trains nothing.
+        if "of_loss" not in (frame.name for frame in traceback.extract_stack()):
+            with (tmp_path / "seen").open("ab") as file:
+                pickle.dump(seen(batch), file)
         return model.weight.square().sum()
 
     before = spark.conf.get("spark.sql.session.timeZone")

@@ -57,11 +57,16 @@ def test_a_small_model_gets_large_minibatches():
     found, seen = predicted(doubled)
 
     np.testing.assert_array_equal(found, 2 * TABLE["x"].to_numpy())
-    assert [len(each) for each in seen] == [8, 4, 8, ROWS]
+    assert [len(each) for each in seen] == [8, 8, ROWS, SIZE]
 
 
-def test_a_stated_size_holds():
-    assert max(map(len, predicted(doubled, is_stated=True)[1])) == SIZE
+def test_a_stated_size_holds_and_keeps_the_order():
+    _, seen = predicted(doubled, is_stated=True)
+
+    assert seen == TABLE.to_batches(SIZE)
+
+
+def test_minibatches_do_not_outgrow_a_micro_batch():
     assert max(map(len, predicted(doubled, micro_batch_size=12)[1])) == 12
 
 
@@ -74,7 +79,7 @@ def test_minibatches_stay_small_if_a_row_needs_much_memory(library):
 
 
 def test_rows_of_similar_length_meet_and_return_to_their_places():
-    found, seen = predicted(lambda model, rows: padded(rows).sum(1), is_stated=True)
+    found, seen = predicted(lambda model, rows: padded(rows).sum(1), micro_batch_size=SIZE)
 
     np.testing.assert_array_equal(found, [sum(each) for each in TABLE["words"].to_pylist()])
     lengths = [each["words"].value_lengths().to_numpy() for each in seen]
@@ -107,12 +112,29 @@ def test_a_model_that_depends_on_its_minibatch_keeps_it(predict):
     np.testing.assert_array_equal(np.delete(found, range(2 * SIZE, 4 * SIZE)), np.concatenate(expected))
 
 
-def test_padding_is_probed_when_it_first_occurs():
+def test_padding_is_noticed_when_it_first_occurs():
     even = pa.table({"x": TABLE["x"][:160], "words": pa.array([[1, 2]] * 160)})
 
     found, _ = predicted(lambda model, rows: padded(rows).mean(1), even, TABLE)
 
     np.testing.assert_array_equal(found[160:], predicted(lambda model, rows: padded(rows).mean(1))[0])
+
+
+@pytest.mark.parametrize(
+    "predict",
+    [
+        lambda model, rows: rows["x"] - rows["x"].mean(),
+        lambda model, rows: padded(rows).mean(1) > 0.5,
+    ],
+    ids=["a rare neighbour", "a class that only much padding changes"],
+)
+def test_a_dependence_that_few_rows_show_is_noticed(predict):
+    is_rare = np.arange(ROWS) == 1234
+    rows = pa.table({"x": is_rare.astype("float32"), "words": [[1] * (99 if each else 3) for each in is_rare]})
+
+    found, _ = predicted(predict, rows.slice(0, 10 * SIZE), rows)
+
+    np.testing.assert_array_equal(found[10 * SIZE :], predicted(predict, rows, is_stated=True)[0])
 
 
 def test_a_rare_value_that_needs_much_memory_brings_small_minibatches_back(capsys):
@@ -130,7 +152,7 @@ def test_a_rare_value_that_needs_much_memory_brings_small_minibatches_back(capsy
 
 def test_half_precision_counts_as_rounding():
     def rounded(model, rows):
-        return (padded(rows).bfloat16().sum(1).float()) * (1 + 1e-2 * (rows.size == 4))
+        return (padded(rows).bfloat16().sum(1).float()) * (1 + 1e-2 * (rows.size == SIZE))
 
     assert max(map(len, predicted(rounded)[1])) > SIZE
 
@@ -139,9 +161,9 @@ def test_conversations_are_measured_by_their_texts():
     turns = [[{"role": "user", "content": "a" * length}] for length in RANDOM.integers(1, 500, ROWS)]
     table = pa.table({"x": TABLE["x"], "turns": turns})
 
-    _, seen = predicted(lambda model, rows: [1] * rows.size, table, is_stated=True)
+    _, seen = predicted(lambda model, rows: [1] * rows.size, table, micro_batch_size=SIZE)
 
-    lengths = [len(row[0]["content"]) for each in seen[3:] for row in each["turns"].to_pylist()]
+    lengths = [len(row[0]["content"]) for each in seen[2:-1] for row in each["turns"].to_pylist()]
     assert lengths == sorted(lengths, reverse=True)
 
 

@@ -28,7 +28,7 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
 
     device = declare("device", "The device of transform; by default the GPU that Spark assigns, if there is one.", str)
     threads = declare("threads", "PyTorch's threads in each worker of transform; by default as in training.", int)
-    batch_size = declare("batch_size", "The rows in one call of predict; by default Quorum chooses them.", int)
+    batch_size = declare("batch_size", "The rows in a call of predict, in their order; by default Quorum chooses.", int)
 
     def __init__(self, run: Any) -> None:
         """Wraps an org.quorumsgd.ml.PythonRun; models come from `fit` or `load`."""

@@ -17,8 +17,8 @@ class Position(Flat):
         super().__init__(torch.empty(len(self.initial), dtype=torch.float32, device=network.device))
         network.bind(self.reset())
 
-    def reset(self, start: VectorFile | None = None) -> "Position":
-        (start or self.initial).read(self.values)
+    def reset(self) -> "Position":
+        self.initial.read(self.values)
         return self
 
     def perturb(self, seed: int) -> "Position":

@@ -65,11 +65,10 @@ def run(
     batches = [sample.take([(first + row % half) % len(sample) for row in range(batch_size)]) for first in (0, half)]
     first = build()
     inherited_bytes = memory.inherited_bytes(device)
-    layout, reference, failed_guess = _first_module(first, device, batches, shapes or {})
+    layout, position, reference, failed_guess = _first_module(first, device, batches, shapes or {})
     del first
     gc.collect()  # Two modules may not fit on the device.
 
-    # This module starts with another minibatch, as a worker does that replaces a lost one.
     definition = build()
     require_layout(definition.module, layout)
     definition.adapter.is_on_trial = True
@@ -78,10 +77,11 @@ def run(
     network = Network(definition, layout, device)
     module = network.module
     unsaved = state.unsaved(module)
-    position, buffers = Position(network), Flat(joined(module, layout["buffers"]).to(device))
-    gradient = zeros(len(position.values), device)
+    buffers, gradient = Flat(reference.buffers.to(device, copy=True)), zeros(len(position.values), device)
     expected = _outputs(network, batches[1], position, buffers)
-    _gradient(network, network.minibatch(batches[1], 1), position.reset(reference.start), reference.buffers, gradient)
+    # This module starts with other rows and parameters, as a worker does that replaces a lost one.
+    _gradient(network, network.minibatch(batches[1], 1), position.perturb(2), reference.buffers, gradient)
+    position.reset()
     reproducible = True
     for _ in range(2):
         began = time.perf_counter()
@@ -95,19 +95,17 @@ def run(
     if stepper:
         trained = [each["name"] for each in layout["parameters"]]
         before = state.checksums(module, trained)
-        stepper.step(position.reset().perturb(1), gradient, stepper.first_rate)
+        stepper.step(position.perturb(1), gradient, stepper.first_rate)
         for name in state.differing(before, state.checksums(module, trained)):
             raise RejectedError(f"tensor {name}", "changed by the optimiser's step", "the loss to update it")
         if not stepper.is_plain:
             stepper.load(VectorFile.of(*stepper.parts()))
             of_optimizer = wrappers.warnings(network, stepper, position, gradient)
-    position.reset(reference.start).perturb(2)
-    _gradient(network, network.minibatch(batches[1], 2), position, reference.buffers, gradient)
     changed = state.differing(unsaved, state.unsaved(module))
     reproducible &= not changed or state.same_bits(expected, _outputs(network, batches[1], position.reset(), buffers))
     of_loss = fingerprint.of_loss(network, sample, batch_size, label, position, reference.buffers, gradient)
     if heaviest is not None:
-        _gradient(network, network.minibatch(heaviest), position.reset(reference.start), reference.buffers, gradient)
+        _gradient(network, network.minibatch(heaviest), position.reset(), reference.buffers, gradient)
     del gradient
     network.load(position.reset(), buffers, training=False)
     means.require_separate_rows(network, sample, batch_size)
@@ -116,7 +114,9 @@ def run(
     layout["hasFlashAttention"] = flash.is_used(module)
     if definition.adapter.has_columns(definition.predict):
         layout["derivedColumns"] = list(definition.adapter.derived_columns)
-    evaluation.sums(network, sample, batch_size, 0, parts := Notes())
+    # The names of a loss's parts may depend on the rows.
+    evaluated = sample if network.parts else sample.first(2 * batch_size)
+    evaluation.sums(network, evaluated, batch_size, 0, parts := Notes())
     names, metrics = list(parts.take()), evaluation.early_metrics(network, sample, batch_size, 0)
     if twice := metrics.keys() & names:
         raise RejectedError("name of a metric", min(twice), "another one than that of a part of the loss")
@@ -127,7 +127,7 @@ def run(
     gain = momentum_gain(stepper.optimizer) if stepper else None
     del reference, stepper  # The next step needs their memory.
     found = traits.of(network, position) | {"momentumGain": gain}
-    network.load(position.reset(), buffers, training=True)
+    network.load(position, buffers, training=True)
     means.describe_counts(network, sample, batch_size, layout)
     starved_norm = means.starved_norm(network, batch_size)
     network.load(position, buffers, training=False)
@@ -194,14 +194,13 @@ def _outputs(network: Network, batch: pa.RecordBatch, start: Flat, buffers: Flat
 
 
 class _Reference(NamedTuple):
-    start: VectorFile
     buffers: Tensor
     result: list[int]
 
 
 def _first_module(
     definition: Definition, device: torch.device, batches: list[pa.RecordBatch], shapes: dict[str, list[int]]
-) -> tuple[Layout, _Reference, str | None]:
+) -> tuple[Layout, Position, _Reference, str | None]:
     """Returns the layout of a module, its initial values and its result for a minibatch, and why it cannot predict."""
     module = definition.module
     layout: Layout = {
@@ -228,9 +227,9 @@ def _first_module(
     layout["frozenSha256"] = frozen_sha256(module, [each["name"] for each in layout["parameters"] + layout["buffers"]])
     network, gradient = Network(definition, layout, device), zeros(len(position.values), device)
     rest = _gradient(network, network.minibatch(batches[0]), position, buffers, gradient)
-    reference = _Reference(position.initial, buffers, _digests(network, gradient, rest))
+    reference = _Reference(buffers, _digests(network, gradient, rest))
     network.load(position, Flat(buffers.to(device)), training=False)
-    return layout, reference, _failed_guess(network, batches[0])
+    return layout, position, reference, _failed_guess(network, batches[0])
 
 
 def _failed_guess(network: Network, batch: pa.RecordBatch) -> str | None:

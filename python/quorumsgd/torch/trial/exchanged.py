@@ -61,7 +61,8 @@ def changing(
     copies |= {name: each.detach().to("cpu", copy=True) for name, each in frozen.items() if name not in in_file}
     before: Mapping[str, Tensor] = ChainMap(in_file, copies)  # type: ignore[arg-type]
     for step in range(_WATCHED_STEPS):
-        _watch(network, batches[step % 2], position, step)
+        _watch(network, batches[step % 2], position.perturb(step) if step else position, step)
+    position.reset()
     found = tensors(module)
     directions: list[Direction] = [
         {"name": name, "axes": axes}
@@ -79,14 +80,13 @@ def changing(
     if directions:
         for direction, one, other in zip(directions, moved(batches[0]), moved(batches[1]), strict=True):
             direction["iterated"] = state.same_bits(one, other)
-    network.bind(position.reset())
+    network.bind(position)
     return described, directions
 
 
 def _watch(network: Network, batch: pa.RecordBatch, position: Position, step: int) -> None:
     """Computes a gradient, and rejects a module that writes to its trained parameters in that."""
-    position.reset()
-    network.bind(Flat((position.perturb(step) if step else position).values))
+    network.bind(Flat(position.values))
     digests = [state.digest(each) for each in network.parameters]
     network.backward(network.minibatch(batch, step, step), step)
     network.module.zero_grad()

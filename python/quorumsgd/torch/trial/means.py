@@ -17,6 +17,8 @@ from quorumsgd.torch.rows import Table
 # With fewer rows, the statistics of one agent are no substitute for those of all.
 _ROWS_OF_A_NORM = 16
 _SEEDS = 4
+# So many passes with one label for each row show that single rows would add nothing.
+_PLAIN_PASSES = 8
 # A share of the loss that rounding and small penalties on a whole minibatch may explain.
 _SLACK = 0.05
 
@@ -50,6 +52,8 @@ def _passes(network: Network, sample: Table, size: int) -> list[_Pass]:
         passes += [_pass(network, each) for each in batches[1:]]
         # A compiled module would be compiled again for single rows, and some models need several.
         for row in range(0 if size == 1 or _is_compiled(network.module) else len(sample)):
+            if len(passes) >= _PLAIN_PASSES and all(t.targets == each.rows for each in passes for t in each.terms):
+                break
             with suppress(ValueError, RuntimeError, IndexError):
                 passes.append(_pass(network, sample.take([row])))
     return passes

@@ -1,6 +1,7 @@
 """What a fit reads and imports before it trains."""
 
 import sys
+import time
 
 import numpy as np
 import pytest
@@ -27,6 +28,44 @@ def test_distinct_rows_are_read_twice(spark, different, passes):
 
     assert seen.value == passes * 3000
     assert np.isfinite(fitted.metrics["validation_loss"])
+
+
+def test_rows_are_shuffled_during_the_trial(spark, tmp_path):
+    def noted(number):
+        with (tmp_path / "read").open("a") as notes:
+            notes.write(".")
+        return float(number)
+
+    def model():
+        deadline = time.monotonic() + 60
+        while (tmp_path / "read").stat().st_size < 2 * 100:
+            assert time.monotonic() < deadline
+            time.sleep(0.1)
+        return nn.Linear(1, 1)
+
+    rows = spark.range(100).select(functions.udf(noted, "float")("id").alias("x"))
+
+    QuorumTorch(**PARTS | {"model": model}, agents=2, rounds=1).fit(rows)
+
+    assert (tmp_path / "read").stat().st_size == 2 * 100
+
+
+def test_all_agents_begin_with_the_first_module_if_each_build_differs(spark, tmp_path):
+    def model():
+        module, value = nn.Linear(1, 1_100_000, bias=False), np.random.default_rng().integers(1, 1 << 20)
+        nn.init.constant_(module.weight, value)
+        with (tmp_path / "built").open("a") as notes:
+            print(value, file=notes)
+        return module
+
+    def loss(module, rows):
+        return 0 * module(rows["x"][:, None]).mean() + 1
+
+    parts = {"model": model, "loss": loss, "optimizer": lambda module: torch.optim.SGD(module.parameters(), 0.1)}
+
+    fitted = QuorumTorch(**parts, agents=2, rounds=1, placement="sharded").fit(spark.range(99).selectExpr("id / 9 x"))
+
+    assert fitted.module().weight.unique().tolist() == [int((tmp_path / "built").read_text().split()[0])]
 
 
 def test_a_wide_table_gives_the_rows_of_a_narrow_one(spark):

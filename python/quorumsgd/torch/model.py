@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import mmap
 import os
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -52,7 +53,14 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
         save_pretrained(self._files(), path, merge=merge)
 
     def _files(self) -> Files:
-        return Files(self.run_file, "run", InvalidInputError)
+        return Files(self._mapped_file, "run", InvalidInputError)
+
+    def _mapped_file(self, name: str) -> Any:
+        """Large weights are not copied into memory a second time."""
+        if name.endswith(".safetensors") and (copy := self._run.localCopy(name)):
+            with Path(copy).open("rb") as file:
+                return mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ)
+        return self.run_file(name)
 
     def run_file(self, name: str) -> bytes | None:
         if copy := self._run.localCopy(name):

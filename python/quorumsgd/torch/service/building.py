@@ -8,7 +8,7 @@ import pyarrow as pa
 import torch
 
 from quorumsgd._keys import LARGE
-from quorumsgd.torch import determinism, requirements, trial
+from quorumsgd.torch import determinism, requirements, state, trial
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.embeddings import Embeddings
@@ -116,6 +116,10 @@ class Building:
     def write_initial(self, file: VectorFile, described: list[Described]) -> None:
         found = tensors(self.definition.module)
         file.write(found[tensor["name"]] for tensor in described)
+
+    def initial_digest(self, described: list[Described]) -> int:
+        found = tensors(self.definition.module)
+        return hash(tuple(state.checksum(found[each["name"]]) if each["name"] in found else () for each in described))
 
     def adopt(self, layout: Layout) -> None:
         require_layout(self.definition.module, layout)

@@ -19,6 +19,11 @@ public interface Problem extends Serializable {
         return start(agent);
     }
 
+    /** Returns whether all agents have the same position in their {@link #storedStart}, and it is not on the heap. */
+    default boolean hasOneStoredPosition() {
+        return false;
+    }
+
     /** What agents that live in this process compute on, for people: {@code cpu}, or a GPU and its memory. */
     default String device() {
         return "cpu";

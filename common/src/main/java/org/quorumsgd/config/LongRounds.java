@@ -18,7 +18,7 @@ import java.util.OptionalDouble;
  * @param hasBatchNorm whether the model has running statistics, which would not suit a moving average of its parameters
  * @param hasAdaptiveOptimiser whether the model's own optimiser, if it has one, takes steps whose length does not follow the gradient's
  * @param suitsDelay whether the model is large enough for its exchanges to take time, and of a kind that hardly suffers from a delay
- * @param isLarge whether it is a PyTorch model whose vectors are kept off the heap
+ * @param parameters the trained ones of a PyTorch model; 0 for a preset
  * @param shedsMomentum whether it has an optimiser of its own that can step without momentum
  */
 public record LongRounds(
@@ -26,7 +26,7 @@ public record LongRounds(
         boolean hasBatchNorm,
         boolean hasAdaptiveOptimiser,
         boolean suitsDelay,
-        boolean isLarge,
+        long parameters,
         boolean shedsMomentum) {
     /** From so many trained parameters on, a model is large: its vectors are kept in workers and files. */
     public static final int LARGE = 1_000_000;
@@ -39,6 +39,9 @@ public record LongRounds(
 
     /** A steered run has at least so many rounds, or one for each step. */
     private static final int FEWEST_STEERED_ROUNDS = 35;
+
+    /** An exchange of so many parameters takes seconds, so even a short run takes two steps in a round. Its loss ends a few percent higher. */
+    private static final long SLOW_TO_EXCHANGE = 50_000_000;
 
     /** SGD has no outer momentum to keep going, and drifts further at the high rates that it is run with. */
     private static final int FEWEST_ROUNDS_OF_SGD = 70;
@@ -64,7 +67,12 @@ public record LongRounds(
 
     /** Makes the coupling of a preset, which has no optimiser of its own. */
     public LongRounds(long examples, boolean hasBatchNorm) {
-        this(examples, hasBatchNorm, true, false, false, false);
+        this(examples, hasBatchNorm, true, false, 0, false);
+    }
+
+    /** Returns whether the model's vectors are kept off the heap. */
+    boolean isLarge() {
+        return parameters >= LARGE;
     }
 
     /** Returns whether a key says how agents are coupled, or counts in rounds that must then keep their length. */
@@ -75,7 +83,7 @@ public record LongRounds(
     }
 
     String reason(Key<?> key, Map<Key<?>, Object> given) {
-        if (isLarge && key.equals(Keys.PROBE_EVERY_EPOCHS)) {
+        if (isLarge() && key.equals(Keys.PROBE_EVERY_EPOCHS)) {
             return "Probes would bring whole vectors of so large a model onto the heap.";
         }
         if (key.equals(Keys.STATE_MAGNIFICATION)) {
@@ -166,7 +174,7 @@ public record LongRounds(
     /** Returns the stated values and the chosen ones. */
     Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, DefaultAlgorithm facts) {
         Map<Key<?>, Object> given = coupling(stated, facts);
-        if (isLarge
+        if (isLarge()
                 && value(given, Keys.CLOCK) == ClockName.NONE
                 && value(given, Keys.ALGORITHM).runsWithoutClock()) {
             given.putIfAbsent(Keys.PROBE_EVERY_EPOCHS, 0.0);
@@ -204,6 +212,9 @@ public record LongRounds(
         double longest = isSteered && agents > 1
                 ? steps / (isAdaptive(stated) ? FEWEST_STEERED_ROUNDS : FEWEST_ROUNDS_OF_SGD)
                 : steps * SHORTEST / FEWEST_STEPS;
+        if (parameters >= SLOW_TO_EXCHANGE && agents > 1) {
+            longest = Math.max(longest, 2);
+        }
         if (algorithm.takesMomentum()) {
             double share = steps / ROUNDS_WITH_MOMENTUM;
             longest = Math.max(share, Math.min(SHORTEST_WITH_MOMENTUM, 4 * share));

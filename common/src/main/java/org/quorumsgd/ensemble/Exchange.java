@@ -47,7 +47,10 @@ record Exchange(
 
     private static SliceFunction centring(double[] gains, CouplingRule coupling, Reporting reporting) {
         return (begin, agents) -> {
-            Vector centre = CentreAndSpread.of(agents.subList(0, gains.length)).centre();
+            List<Vector> positions = agents.subList(0, gains.length);
+            Vector first = positions.get(0);
+            boolean isCommon = positions.size() > 1 && positions.stream().allMatch(each -> each == first);
+            Vector centre = isCommon ? first : CentreAndSpread.of(positions).centre();
             CommonVectors means = CommonVectors.means(centre, agents, gains);
             QuorumState quorum = coupling.start(means.weightedCentre());
             Vector average = reporting.sourceOf(quorum.quorum(), means.centre());

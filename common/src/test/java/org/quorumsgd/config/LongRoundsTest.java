@@ -112,9 +112,23 @@ final class LongRoundsTest {
     void aLargeModelKeepsItsLongRounds() {
         assertThat(load(PYTHON)
                         .stated()
-                        .forNetwork(new LongRounds(50_000, false, true, false, true, false), OptionalDouble.empty())
+                        .forNetwork(
+                                new LongRounds(50_000, false, true, false, LongRounds.LARGE, false),
+                                OptionalDouble.empty())
                         .value(Keys.ALGORITHM))
                 .isEqualTo(Algorithm.DILOCO);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"23000000, 100, 1", "109000000, 100, 2", "109000000, 1000, 6"})
+    void aShortRunTakesTwoStepsInARoundIfAnExchangeIsSlow(long parameters, long examples, int period) {
+        LongRounds model = new LongRounds(examples, false, true, false, parameters, false);
+
+        assertThat(load(PYTHON)
+                        .stated()
+                        .forNetwork(model, OptionalDouble.empty())
+                        .value(Keys.COUPLING_PERIOD))
+                .isEqualTo(period);
     }
 
     @Test
@@ -124,7 +138,7 @@ final class LongRoundsTest {
                 .isZero();
         assertThat(load(PYTHON + "algorithm = diloco")
                         .stated()
-                        .forNetwork(new LongRounds(50_000, false, false, false, false, false), OptionalDouble.of(0.1))
+                        .forNetwork(new LongRounds(50_000, false, false, false, 0, false), OptionalDouble.of(0.1))
                         .value(Keys.OUTER_MOMENTUM))
                 .isZero();
     }
@@ -168,7 +182,8 @@ final class LongRoundsTest {
     private static Configuration ofMany(String text, long examples) {
         return load(PYTHON + "agents = 32, " + text)
                 .stated()
-                .forNetwork(new LongRounds(examples, false, true, true, true, true), OptionalDouble.of(0.01));
+                .forNetwork(
+                        new LongRounds(examples, false, true, true, LongRounds.LARGE, true), OptionalDouble.of(0.01));
     }
 
     @ParameterizedTest

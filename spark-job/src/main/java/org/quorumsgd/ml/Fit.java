@@ -18,6 +18,7 @@ import org.quorumsgd.backend.python.Fingerprint;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.platform.driver.ExitCode;
+import org.quorumsgd.store.Durable;
 import org.quorumsgd.store.RunDirectory;
 import org.quorumsgd.store.SupersededException;
 import org.quorumsgd.store.WriterLock;
@@ -78,7 +79,7 @@ final class Fit {
 
     /** Returns a path of this fit that the executors may not see. */
     Path local(String suffix) {
-        return new Path(hadoop.get("hadoop.tmp.dir"), "quorum-" + id + suffix);
+        return new Path(hadoop.get("hadoop.tmp.dir"), Durable.TEMPORARY + id + suffix);
     }
 
     /** Makes a {@link TemporaryRun} of a directory with a unique name, until the fit ends. */

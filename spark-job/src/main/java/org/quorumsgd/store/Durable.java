@@ -12,11 +12,14 @@ import org.slf4j.LoggerFactory;
 
 /** Makes files on a local disk outlast a power failure. Other file systems have replicated a file when it is closed. */
 public final class Durable {
+    /** Begins the name of a directory that is deleted with its JVM, so that nothing in it is worth a sync. */
+    public static final String TEMPORARY = "quorum-temporary-";
+
     private Durable() {}
 
     /** Syncs a file, or a directory with all that is in it. Call it before the older version is deleted. */
     public static void sync(FileSystem files, Path path) throws IOException {
-        if (!isLocal(files)) {
+        if (!needsSync(files, path)) {
             return;
         }
         try (Stream<java.nio.file.Path> tree = Files.walk(local(files, path))) {
@@ -35,9 +38,13 @@ public final class Durable {
 
     /** Syncs the name that a rename has given to a file or a directory. */
     public static void syncName(FileSystem files, Path path) {
-        if (isLocal(files)) {
+        if (needsSync(files, path)) {
             syncNames(local(files, files.makeQualified(path).getParent()));
         }
+    }
+
+    private static boolean needsSync(FileSystem files, Path path) {
+        return isLocal(files) && !path.toString().contains(Path.SEPARATOR + TEMPORARY);
     }
 
     private static void syncNames(java.nio.file.Path directory) {

@@ -13,6 +13,8 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.data.arrow.ArrowPartitions;
+import org.quorumsgd.vector.StoredVector;
+import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.ZeroVector;
 
 /**
@@ -82,8 +84,17 @@ public record PythonProblem(
     @Override
     public AgentState storedStart(int agent) {
         Model start = trial.starts().get(agent % trial.starts().size());
+        Long digest = trial.builtDigest();
+        Vector position = digest != null && start.parameters() instanceof StoredVector stored
+                ? new BuiltValues(trial, digest, stored)
+                : start.parameters();
         return new AgentState(
-                agent, 0, start.parameters(), new ZeroVector(usesOwnOptimiser() ? 0 : dimension()), start.statistics());
+                agent, 0, position, new ZeroVector(usesOwnOptimiser() ? 0 : dimension()), start.statistics());
+    }
+
+    @Override
+    public boolean hasOneStoredPosition() {
+        return trial.starts().size() == 1 && trial.starts().get(0).parameters() instanceof StoredVector;
     }
 
     @Override

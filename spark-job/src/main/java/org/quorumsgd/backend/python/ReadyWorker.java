@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The one worker of this JVM that has built a large model before training, and waits to become one of its agents. */
@@ -40,6 +41,13 @@ final class ReadyWorker {
             return Optional.empty();
         }
         return Optional.ofNullable(found).map(Waiting::worker);
+    }
+
+    /** Asks the waiting worker of a trial, if there is one. No run can take it meanwhile. */
+    static synchronized <T> Optional<T> ask(UUID trial, Function<Worker, Optional<T>> question) {
+        return Optional.ofNullable(waiting)
+                .filter(found -> found.trial.equals(trial))
+                .flatMap(found -> question.apply(found.worker));
     }
 
     /** Keeps a worker if that saves time, and returns whether it does. The worker builds its model anew meanwhile if it has used it. */

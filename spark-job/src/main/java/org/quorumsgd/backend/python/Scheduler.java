@@ -82,7 +82,8 @@ public record Scheduler(
                             worker.ask(OnPlateau.class, "plateau"));
                 },
                 0,
-                (worker, task) -> true);
+                (worker, task) -> true,
+                () -> {});
     }
 
     @Override

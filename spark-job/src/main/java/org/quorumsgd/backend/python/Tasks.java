@@ -7,9 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -58,7 +61,11 @@ final class Tasks {
                 .collect());
     }
 
-    /** Runs one task before training, while so many others build the model. Their workers may go on as agents of that trial. */
+    /**
+     * Runs one task before training, while so many others build the model. Their workers may go on as agents of that trial.
+     *
+     * @param meanwhile is done by this thread
+     */
     static <T> T beforeTraining(
             JavaSparkContext context,
             Interpreter interpreter,
@@ -66,9 +73,10 @@ final class Tasks {
             UUID trial,
             Work<T> work,
             int others,
-            Work<?> build) {
+            Work<?> build,
+            Runnable meanwhile) {
         String rows = "training rows";
-        List<Answer<T>> answers = each(context, 1 + others)
+        Future<List<Answer<T>>> job = each(context, 1 + others)
                 .map(task -> {
                     boolean builds = task > 0 && !SparkEnv.get().executorId().equals("driver");
                     boolean isFirst = ReadyWorker.claim(trial, () -> {
@@ -84,8 +92,15 @@ final class Tasks {
                     }
                     return new Answer<T>(null, List.of());
                 })
-                .collect();
-        return results(answers.subList(0, 1)).get(0);
+                .collectAsync();
+        try {
+            meanwhile.run();
+            return results(job.get().subList(0, 1)).get(0);
+        } catch (ExecutionException e) {
+            throw ExceptionUtils.<RuntimeException>rethrow(Objects.requireNonNullElse(e.getCause(), e));
+        } catch (InterruptedException e) {
+            throw ExceptionUtils.<RuntimeException>rethrow(e);
+        }
     }
 
     /** Lets the executors of so many tasks begin to import PyTorch, without waiting for them. */

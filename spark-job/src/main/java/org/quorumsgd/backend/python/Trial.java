@@ -25,6 +25,7 @@ import org.quorumsgd.platform.resources.Machine;
  * What an executor finds when it builds the user's model and tries it on a few rows, before any training.
  *
  * @param starts the initial values: one for all agents, or one for each
+ * @param builtDigest that of the initial parameters if all agents have those of one {@code model()}; otherwise null
  * @param sample the rows of the trial as an Arrow stream, if the model has unit vectors to repair; otherwise empty
  * @param machine that of the executor
  */
@@ -34,6 +35,7 @@ public record Trial(
         Findings findings,
         ModelSettings settings,
         List<Model> starts,
+        @Nullable Long builtDigest,
         byte[] sample,
         ModelSize size,
         Machine machine,
@@ -134,6 +136,7 @@ public record Trial(
     /**
      * Does the trial in one task.
      *
+     * @param meanwhile may use the other task slots
      * @throws InvalidInputException if Python cannot be started, or the model is rejected or raises an exception
      */
     public static Trial run(
@@ -142,7 +145,8 @@ public record Trial(
             Interpreter interpreter,
             PythonCode code,
             ArrowTable table,
-            ModelSize.Admission admission) {
+            ModelSize.Admission admission,
+            Runnable meanwhile) {
         TrialTask trial = TrialTask.of(context, configuration, code, table, admission);
         try {
             for (int attempt = 1; ; attempt++) {
@@ -154,7 +158,8 @@ public record Trial(
                                     trial.id(),
                                     (worker, task) -> trial.run(worker),
                                     workers(context, configuration) - 1,
-                                    (worker, task) -> trial.begin(worker))
+                                    (worker, task) -> trial.begin(worker),
+                                    meanwhile)
                             .fetched();
                 } catch (ShardsLostException e) { // The executor has gone with the initial values, or is out of reach.
                     if (attempt == ATTEMPTS) {
@@ -183,7 +188,7 @@ public record Trial(
         List<Model> here = starts.stream()
                 .map(start -> new Model(DriverVector.of(start.parameters()), DriverVector.of(start.statistics())))
                 .toList();
-        return new Trial(model, findings, settings, here, sample, size, machine, id);
+        return new Trial(model, findings, settings, here, builtDigest, sample, size, machine, id);
     }
 
     /** Returns this trial with the trained values of an earlier run as the start of all agents. */
@@ -198,7 +203,7 @@ public record Trial(
                         + run.directory().path()
                         + " (expected a run with the same frozen parameters; random ones need the same seed)");
             }
-            return new Trial(model, findings, settings, List.of(values), sample, size, machine, id);
+            return new Trial(model, findings, settings, List.of(values), null, sample, size, machine, id);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

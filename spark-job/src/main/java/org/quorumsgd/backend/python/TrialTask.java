@@ -147,6 +147,10 @@ record TrialTask(
                 findings,
                 settings,
                 starts,
+                starts.size() == 1
+                        ? worker.ask(
+                                Long.class, "initial_digest", findings.layout().parameters())
+                        : null,
                 findings.layout().hasDirections() ? sample : new byte[0],
                 size.measuredBy(findings),
                 machine,

@@ -76,17 +76,27 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         return groups.get(vector < OF_EQUAL_LENGTH ? vector : OF_EQUAL_LENGTH + agent);
     }
 
-    /** @param hangs of the run's workers so far, on any executor */
-    Left start(int agent, List<Integer> groups, int hangs) {
+    /**
+     * @param hangs of the run's workers so far, on any executor
+     * @param isCommon whether each executor keeps one position for all its agents, as the only member of the first group
+     */
+    Left start(int agent, List<Integer> groups, int hangs, boolean isCommon) {
         new Supervisor(runId, agent).doubleUpTo(hangs);
         RoundInHand.forget(runId); // of an earlier application, whose groups had the same numbers
 
         AgentState state = problem.value().storedStart(agent);
-        // Initial values on the driver belong to no group of this run.
-        try (FileVector fetched = state.position() instanceof ShardedVector remote ? remote.inFile() : null) {
-            AgentState here = fetched == null ? state : resolved(state, fetched);
-            return leave(new Timed<>(RoundResult.ofStart(here), Double.NaN), false, groups, new boolean[0]);
+        if (isCommon) {
+            return started(resolved(state, ShardedVector.leaveOnce(groups.get(0), state.position())), groups);
         }
+        // Initial values on the driver belong to no group of this run.
+        boolean isRemote = problem.value().movesAgents() && state.position() instanceof FileVector.Source;
+        try (FileVector fetched = isRemote ? FileVector.of(state.position()) : null) {
+            return started(fetched == null ? state : resolved(state, fetched), groups);
+        }
+    }
+
+    private Left started(AgentState state, List<Integer> groups) {
+        return leave(new Timed<>(RoundResult.ofStart(state), Double.NaN), false, groups, new boolean[0]);
     }
 
     /**

@@ -1,8 +1,8 @@
 package org.quorumsgd.engine.sharding;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
@@ -37,6 +37,7 @@ public final class ShardedEnsemble implements Ensemble {
 
     private final Residents residents;
     private final boolean isWorthHolding;
+    private final boolean hasCommonStart;
     private final int count;
     private final int dimension;
     private final Coupled coupled;
@@ -70,6 +71,7 @@ public final class ShardedEnsemble implements Ensemble {
             AgentHeap heap,
             Residents residents) {
         this.residents = residents;
+        this.hasCommonStart = agents > 1 && problem.hasOneStoredPosition();
         this.count = agents;
         this.dimension = problem.dimension();
         this.coupled = coupled;
@@ -90,7 +92,21 @@ public final class ShardedEnsemble implements Ensemble {
         ShardedAgents sent = agents;
         List<Integer> groups = store.newGroups(ShardedAgents.groups(count));
         int hangs = residents.hangs();
-        return moved(groups, workers.run("start", count, agent -> sent.start(agent, groups, hangs)), List.of());
+        boolean isCommon = hasCommonStart;
+        List<ShardTasks.Done<ShardedAgents.Left>> done =
+                workers.run("start", count, agent -> sent.start(agent, groups, hangs, isCommon));
+        // Every holder has all slices of a common position, so it serves as the first quorum variable without moving.
+        Vector position = isCommon
+                ? new ShardedVector(
+                        groups.get(0),
+                        0,
+                        dimension,
+                        done.stream().map(ShardTasks.Done::holder).toList())
+                : NONE;
+        states = IntStream.range(0, count)
+                .mapToObj(agent -> new AgentState(agent, 0, position, NONE, NONE))
+                .toList();
+        return moved(groups, done, List.of());
     }
 
     @Override
@@ -202,10 +218,7 @@ public final class ShardedEnsemble implements Ensemble {
 
     private AgentState state(ShardedAgents.Left left, SliceBlocks.Holder holder, List<Integer> groups) {
         int agent = left.report().agent();
-        List<Vector> vectors = new ArrayList<>(
-                states.isEmpty()
-                        ? Collections.nCopies(ShardedAgents.VECTORS, NONE)
-                        : ShardedAgents.vectors(states.get(agent)));
+        List<Vector> vectors = new ArrayList<>(ShardedAgents.vectors(states.get(agent)));
         for (int i = 0; i < vectors.size(); i++) {
             int length = left.renewed().get(i);
             if (length == 0) {

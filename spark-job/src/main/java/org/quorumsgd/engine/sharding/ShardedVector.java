@@ -70,6 +70,14 @@ final class ShardedVector implements HeldVector, FileVector.Source {
         return left;
     }
 
+    /** Does the same for the only member of a group, which several tasks of this JVM may bring. */
+    static synchronized ShardedVector leaveOnce(int group, Vector vector) {
+        try (FileVector file =
+                SliceFiles.here().adopted(new SliceId(group, 0)).orElseGet(() -> FileVector.of(vector))) {
+            return leave(group, 0, file);
+        }
+    }
+
     /** Leaves one slice of the only member of a group in this JVM. */
     static void leaveSlice(int group, int slice, float[] values) {
         SliceBlocks.write(new SliceId(group, slice), FloatBuffer.wrap(values));

@@ -44,17 +44,22 @@ public record Experiment(
 
     /** @throws InvalidInputException with every problem of data, model and topology */
     public static Experiment prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
-        return prepare(configuration, hadoop, Optional.empty());
+        return prepare(configuration, hadoop, Optional.empty(), false);
     }
 
-    /** Does the same for a run that may have recorded how it prepares its table. */
+    /**
+     * Does the same for a run that may have recorded how it prepares its table.
+     *
+     * @param willTrain whether work that only training needs may begin
+     */
     public static Experiment prepare(
             Configuration configuration,
             org.apache.hadoop.conf.Configuration hadoop,
-            Optional<RecordedTable> recorded) {
+            Optional<RecordedTable> recorded,
+            boolean willTrain) {
         Problems problems = new Problems();
         Topology topology = problems.attempt(() -> Topologies.of(configuration, hadoop));
-        Workload workload = problems.attempt(() -> Workload.prepare(configuration, hadoop, recorded));
+        Workload workload = problems.attempt(() -> Workload.prepare(configuration, hadoop, recorded, willTrain));
         if (workload != null && configuration.selectsByValidation() && !workload.hasValidationData()) {
             problems.invalid(
                     Keys.DATA_VALIDATION_FRACTION.name(),

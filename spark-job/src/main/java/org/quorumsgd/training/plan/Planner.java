@@ -248,7 +248,7 @@ public final class Planner {
         Optional<RecordedTable> table = begun.isPresent() && problems.isEmpty()
                 ? Optional.of(begun.get().files())
                 : Optional.empty();
-        Experiment prepared = problems.attempt(() -> Experiment.prepare(effective, hadoop, table));
+        Experiment prepared = problems.attempt(() -> Experiment.prepare(effective, hadoop, table, true));
         if (prepared != null) {
             planned(request, prepared, begun, replay).checkGranted(problems);
             if (begun.isEmpty()) {

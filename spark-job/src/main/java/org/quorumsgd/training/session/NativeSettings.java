@@ -27,7 +27,6 @@ final class NativeSettings {
             context.setJobDescription("What the executors compute with");
             return Computing.together(context.parallelize(all, places)
                     .map(place -> Computing.here())
-                    .distinct()
                     .collect());
         }
     }

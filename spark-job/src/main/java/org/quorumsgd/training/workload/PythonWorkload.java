@@ -72,9 +72,14 @@ record PythonWorkload(
     /** The vectors in a worker beside those of the trial: the old position, velocity and squares twice, and the quorum variable. */
     private static final int WORKER_VECTORS = 6;
 
+    private static final String PARTITIONING = "quorum · partitioning the table's rows among agents";
+
     /** Counts the table's rows and tries the model, each once for all runs of a command. */
     static PythonWorkload prepare(
-            Configuration given, org.apache.hadoop.conf.Configuration hadoop, Optional<RecordedTable> begun) {
+            Configuration given,
+            org.apache.hadoop.conf.Configuration hadoop,
+            Optional<RecordedTable> begun,
+            boolean willTrain) {
         Optional<RecordedTable> recorded = begun.filter(RecordedTable::exist);
         PythonCode code = PythonCode.read(given, hadoop);
         Optional<EarlierRun> from = EarlierRun.of(given, hadoop);
@@ -92,11 +97,23 @@ record PythonWorkload(
                 return new ArrowTable(session, given, precedent);
             });
             context.setJobDescription("quorum · trying the Python model");
+            Runnable meanwhile = () -> {
+                if (willTrain) {
+                    context.setJobDescription(PARTITIONING);
+                    table.shuffleAhead(given.value(Keys.AGENTS));
+                }
+            };
             Trial trial = TRIALS.get(
                     hadoop,
                     List.of(look, Trial.keyOf(given)),
                     keys -> Trial.run(
-                            context, given, interpreter, code, table, WorkerNeeds.admission(given, granted(given))));
+                            context,
+                            given,
+                            interpreter,
+                            code,
+                            table,
+                            WorkerNeeds.admission(given, granted(given)),
+                            meanwhile));
             Configuration configuration = given.stated()
                     .forNetwork(
                             new LongRounds(
@@ -105,7 +122,7 @@ record PythonWorkload(
                                             .anyMatch(buffer -> buffer.name().endsWith("running_var")),
                                     trial.findings().traits().adaptive(),
                                     suitsDelay(trial.findings()),
-                                    trial.size().parameters() >= LongRounds.LARGE,
+                                    trial.size().parameters(),
                                     trial.findings().traits().momentumGain() != null),
                             trial.findings().optimiser() == null
                                     ? OptionalDouble.empty()
@@ -380,7 +397,7 @@ record PythonWorkload(
     /** Runs that have their scratch directory in common share the rows in it. */
     @Override
     public LoadedWorkload load(JavaSparkContext context, String scratch) {
-        context.setJobDescription("quorum · partitioning the table's rows among agents");
+        context.setJobDescription(PARTITIONING);
         SparkSession session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
         int agents = configuration.value(Keys.AGENTS);
         ArrowPartitions rows = PARTITIONS.get(

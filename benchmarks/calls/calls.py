@@ -20,6 +20,7 @@ from typing import Any, NamedTuple
 
 import kinds
 import pandas as pd
+import plain
 import pyspark
 from kinds import FILES, SUBJECTS, Module, Subject
 from pyspark import cloudpickle
@@ -199,7 +200,7 @@ def main() -> None:
     os.environ.update(OMP_NUM_THREADS="1", MLFLOW_DISABLE_TELEMETRY="true")
     cloudpickle.register_pickle_by_value(kinds)
     lines = []
-    with kinds.session() as spark, tempfile.TemporaryDirectory() as work:
+    with plain.session() as spark, tempfile.TemporaryDirectory() as work:
         os.chdir(work)  # MLflow leaves a database there.
         for name in [*SUBJECTS, "other"]:
             for size in SIZES:

@@ -11,18 +11,16 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 import torch
+from plain import WORKERS
 from pyspark.ml import PipelineModel
 from pyspark.ml.functions import predict_batch_udf
 from pyspark.ml.torch.distributor import TorchDistributor
-from pyspark.sql import DataFrame, SparkSession
+from pyspark.sql import DataFrame
 from pyspark.sql.types import ArrayType, FloatType
 from torch import Tensor, nn
 
-from quorumsgd import QuorumClassifier
-from quorumsgd.torch import QuorumTorch
-
 TABLES = Path(__file__).parents[1] / "tables"
-WORKERS, FILES = 2, 8
+FILES = 8
 SCORES = ArrayType(FloatType())
 Columns = dict[str, Any]
 
@@ -58,6 +56,8 @@ class Table(Subject):
         return runpy.run_path(str(TABLES / "make_table.py"))["part"](rows, seed)
 
     def fit(self, rows: DataFrame) -> Any:
+        from quorumsgd import QuorumClassifier
+
         return QuorumClassifier(features_col=["*"], label_col="label").fit(rows)
 
     def plain_fit(self, rows: DataFrame, path: str) -> None:
@@ -101,6 +101,8 @@ class Module(Subject):
         return {"predict": lambda module, rows: module(rows[self.column])}
 
     def fit(self, rows: DataFrame) -> Any:
+        from quorumsgd.torch import QuorumTorch
+
         parts = self.functions()
 
         def loss(module: nn.Module, batch: Any) -> Tensor:
@@ -259,13 +261,10 @@ class Images(Module):
         return {"input": torch.tensor(pixels)[:, None] / 255}
 
     def fit(self, rows: DataFrame) -> Any:
+        from quorumsgd import QuorumClassifier
+
         settings: Columns = {"model_preset": "lenet", "agents": WORKERS, "batch_size": self.batch_size, "epochs": 1}
         return QuorumClassifier(features_col="image", label_col="label", **settings).fit(rows)
 
 
 SUBJECTS: dict[str, Subject] = {"perceptron": Perceptron(), "minilm": Texts(), "table": Table(), "images": Images()}
-
-
-def session() -> SparkSession:
-    quiet: Columns = {"spark.ui.enabled": False, "spark.ui.showConsoleProgress": False, "spark.driver.memory": "4g"}
-    return SparkSession.builder.master(f"local[{WORKERS}]").config(map=quiet).getOrCreate()

@@ -7,15 +7,32 @@ plain.py export RUN TO
 import shutil
 import sys
 from pathlib import Path
+from typing import Any
+
+WORKERS = 2
+
+
+def session() -> Any:
+    from pyspark.sql import SparkSession
+
+    quiet: Any = {"spark.ui.enabled": False, "spark.ui.showConsoleProgress": False, "spark.driver.memory": "4g"}
+    return SparkSession.builder.master(f"local[{WORKERS}]").config(map=quiet).getOrCreate()
 
 
 def score(subject: str, model: str, rows: str, to: str) -> None:
-    import kinds
+    """Imports only what such a model needs."""
     from pyspark import cloudpickle
+    from pyspark.ml import PipelineModel
 
-    cloudpickle.register_pickle_by_value(kinds)
-    with kinds.session() as spark:
-        kinds.SUBJECTS[subject].plain_load(model)(spark.read.parquet(rows)).write.mode("overwrite").parquet(to)
+    with session() as spark:
+        if subject == "table":
+            transform: Any = PipelineModel.load(model).transform
+        else:
+            import kinds
+
+            cloudpickle.register_pickle_by_value(kinds)
+            transform = kinds.SUBJECTS[subject].plain_load(model)
+        transform(spark.read.parquet(rows)).write.mode("overwrite").parquet(to)
 
 
 def export(run: str, to: str) -> None:

@@ -137,6 +137,15 @@ def test_a_dependence_that_few_rows_show_is_noticed(predict):
     np.testing.assert_array_equal(found[10 * SIZE :], predicted(predict, rows, is_stated=True)[0])
 
 
+def test_a_dependence_on_earlier_rows_is_noticed():
+    def so_far(model, rows):
+        return rows["x"].cumsum(0)
+
+    even = TABLE.select(["x"])
+
+    np.testing.assert_array_equal(predicted(so_far, even)[0], predicted(so_far, even, is_stated=True)[0])
+
+
 def test_a_rare_value_that_needs_much_memory_brings_small_minibatches_back(capsys):
     rare = pa.table({"x": np.where(np.arange(ROWS) == 77, 1e6, 1).astype("float32"), "words": [[1]] * ROWS})
 

@@ -75,7 +75,7 @@ class Batching:
             is_limited = self._limits_memory and room.rows > self._size
             with footprint.limited(_MOST_HOST_BYTES) if is_limited else nullcontext():
                 predicted = self._of(rows, regrouped)
-            checked = plain[0]
+            checked = plain[1]  # Rows change their places and their predecessors, except in the first.
             if lengths.min() < lengths.max():
                 predicted = predicted.take(np.concatenate(regrouped).argsort())
                 change = np.abs(np.log(_padded(lengths, regrouped) / _padded(lengths, plain)))

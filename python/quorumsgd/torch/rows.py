@@ -199,12 +199,6 @@ class Table:
         self._gather = self._gather or Gather(self._batches)
         return self._gather.take(batches, positions - self._begins[batches])
 
-    def first(self, rows: int) -> "Table":
-        table = Table()
-        table._batches = [self.take(range(min(rows, len(self))))]
-        table._begins = np.array([0, len(table._batches[0])])
-        return table
-
     def minibatches(self, size: int) -> Iterator[pa.RecordBatch]:
         for begin in range(0, len(self), size):
             yield self.take(range(begin, min(begin + size, len(self))))

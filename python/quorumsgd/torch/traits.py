@@ -23,7 +23,7 @@ _STEPS = 6
 
 
 def of(network: Network, position: Position) -> dict[str, Any]:
-    """Steps fresh optimisers on made-up gradients."""
+    """Steps fresh optimisers on made-up gradients. The position must be reset afterwards."""
     traits: dict[str, Any] = {"adaptive": True, "projects": False, "copies": [], "detached": False}
     if network.definition.optimizer is None:
         return traits
@@ -35,7 +35,6 @@ def of(network: Network, position: Position) -> dict[str, Any]:
         raise
     except Exception:
         pass  # An optimiser need not cope with made-up values.
-    position.reset()
     return traits
 
 

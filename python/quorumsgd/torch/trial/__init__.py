@@ -104,8 +104,9 @@ def run(
     changed = state.differing(unsaved, state.unsaved(module))
     reproducible &= not changed or state.same_bits(expected, _outputs(network, batches[1], position.reset(), buffers))
     of_loss = fingerprint.of_loss(network, sample, batch_size, label, position, reference.buffers, gradient)
-    if heaviest is not None:
-        _gradient(network, network.minibatch(heaviest), position.reset(), reference.buffers, gradient)
+    # The peak is a step beside the optimiser's state. The fingerprint has taken one, but of few rows, and it may fail.
+    if heaviest is not None or batch_size > len(sample) or device.type != "cpu" or not of_loss:
+        _gradient(network, network.minibatch(heaviest or batches[1]), position.reset(), reference.buffers, gradient)
     del gradient
     network.load(position.reset(), buffers, training=False)
     means.require_separate_rows(network, sample, batch_size)
@@ -114,9 +115,7 @@ def run(
     layout["hasFlashAttention"] = flash.is_used(module)
     if definition.adapter.has_columns(definition.predict):
         layout["derivedColumns"] = list(definition.adapter.derived_columns)
-    # The names of a loss's parts may depend on the rows.
-    evaluated = sample if network.parts else sample.first(2 * batch_size)
-    evaluation.sums(network, evaluated, batch_size, 0, parts := Notes())
+    evaluation.sums(network, sample, batch_size, 0, parts := Notes())
     names, metrics = list(parts.take()), evaluation.early_metrics(network, sample, batch_size, 0)
     if twice := metrics.keys() & names:
         raise RejectedError("name of a metric", min(twice), "another one than that of a part of the loss")
@@ -127,7 +126,7 @@ def run(
     gain = momentum_gain(stepper.optimizer) if stepper else None
     del reference, stepper  # The next step needs their memory.
     found = traits.of(network, position) | {"momentumGain": gain}
-    network.load(position, buffers, training=True)
+    network.load(position.reset(), buffers, training=True)
     means.describe_counts(network, sample, batch_size, layout)
     starved_norm = means.starved_norm(network, batch_size)
     network.load(position, buffers, training=False)

@@ -52,11 +52,15 @@ def _passes(network: Network, sample: Table, size: int) -> list[_Pass]:
         passes += [_pass(network, each) for each in batches[1:]]
         # A compiled module would be compiled again for single rows, and some models need several.
         for row in range(0 if size == 1 or _is_compiled(network.module) else len(sample)):
-            if len(passes) >= _PLAIN_PASSES and all(t.targets == each.rows for each in passes for t in each.terms):
+            if len(passes) >= _PLAIN_PASSES and all(map(_has_one_label_a_row, passes)):
                 break
             with suppress(ValueError, RuntimeError, IndexError):
                 passes.append(_pass(network, sample.take([row])))
     return passes
+
+
+def _has_one_label_a_row(found: _Pass) -> bool:
+    return all(term.labels.item() == term.targets == found.rows for term in found.terms)
 
 
 def _pass(network: Network, batch: pa.RecordBatch) -> _Pass:

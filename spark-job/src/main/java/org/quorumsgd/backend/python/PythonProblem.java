@@ -13,6 +13,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.data.arrow.ArrowPartitions;
+import org.quorumsgd.engine.sharding.DriverVector;
 import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.ZeroVector;
@@ -85,9 +86,10 @@ public record PythonProblem(
     public AgentState storedStart(int agent) {
         Model start = trial.starts().get(agent % trial.starts().size());
         Long digest = trial.builtDigest();
-        Vector position = digest != null && start.parameters() instanceof StoredVector stored
-                ? new BuiltValues(trial, digest, stored)
-                : start.parameters();
+        Vector position =
+                digest != null && start.parameters() instanceof StoredVector stored && !(stored instanceof DriverVector)
+                        ? new BuiltValues(trial, digest, stored)
+                        : start.parameters();
         return new AgentState(
                 agent, 0, position, new ZeroVector(usesOwnOptimiser() ? 0 : dimension()), start.statistics());
     }

@@ -100,6 +100,8 @@ final class Tasks {
             throw ExceptionUtils.<RuntimeException>rethrow(Objects.requireNonNullElse(e.getCause(), e));
         } catch (InterruptedException e) {
             throw ExceptionUtils.<RuntimeException>rethrow(e);
+        } finally {
+            job.cancel(true); // It has ended, unless this thread has failed.
         }
     }
 

@@ -30,7 +30,7 @@ def test_distinct_rows_are_read_twice(spark, different, passes):
     assert np.isfinite(fitted.metrics["validation_loss"])
 
 
-def test_rows_are_shuffled_during_the_trial(spark, tmp_path):
+def test_rows_are_partitioned_during_the_trial(spark, tmp_path):
     def noted(number):
         with (tmp_path / "read").open("a") as notes:
             notes.write(".")

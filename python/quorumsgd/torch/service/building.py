@@ -1,6 +1,7 @@
 """Builds and tries the model, and maps its rows."""
 
 import gc
+from dataclasses import replace
 from functools import cached_property, partial
 from typing import Any
 
@@ -19,7 +20,7 @@ from quorumsgd.torch.optimizer import Stepper, with_default
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Table
 from quorumsgd.torch.trial import device as on_device
-from quorumsgd.torch.trial import memory
+from quorumsgd.torch.trial import exchanged, memory
 from quorumsgd.torch.vectors import Vectors
 
 
@@ -112,6 +113,10 @@ class Building:
 
     def give_up_determinism(self) -> None:
         determinism.give_up()
+
+    def trainable(self) -> list[Described]:
+        """Describes the parameters that an optimiser is likely to get."""
+        return exchanged.trained(replace(self.definition, optimizer=None))
 
     def write_initial(self, file: VectorFile, described: list[Described]) -> None:
         found = tensors(self.definition.module)

@@ -117,7 +117,7 @@ final class Fit {
                     });
                 }
                 try (WriterLock lock = WriterLock.ofRun(hadoop, output().toString(), id)) {
-                    complete(training, planner.plan(preparation.of(planner, table)), lock);
+                    complete(training, planner.plan(preparation.of(planner, table), lock.scratch()), lock);
                     return reader.read(new Path(output(), id).toString(), hadoop);
                 }
             }

@@ -20,15 +20,13 @@ final class ReadyWorker {
 
     private ReadyWorker() {}
 
-    /** Does some work if this is the trial's first task in this JVM, and returns whether it is. Others wait, because the memory may suffice for only one model. */
-    static boolean claim(UUID trial, Runnable first) {
+    /** Does some work if this is the trial's first task in this JVM. Others wait, because the memory may suffice for only one model. */
+    static void claim(UUID trial, Runnable first) {
         synchronized (CLAIM) {
-            boolean isFirst = !trial.equals(claimed);
-            claimed = trial;
-            if (isFirst) {
+            if (!trial.equals(claimed)) {
+                claimed = trial;
                 first.run();
             }
-            return isFirst;
         }
     }
 

@@ -81,8 +81,6 @@ public record Scheduler(
                             worker.ask(Double.class, "peak_momentum_gain"),
                             worker.ask(OnPlateau.class, "plateau"));
                 },
-                0,
-                (worker, task) -> true,
                 () -> {});
     }
 

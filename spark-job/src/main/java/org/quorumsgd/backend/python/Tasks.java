@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.exception.ExceptionUtils;
-import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +24,8 @@ import org.quorumsgd.engine.Supervisor;
 
 /** Runs work before or after training in Spark tasks. */
 final class Tasks {
+    private static final String TRAINING_ROWS = "training rows";
+
     /** The work of one task. */
     interface Work<T> extends Serializable {
         T in(Worker worker, int task);
@@ -62,7 +63,7 @@ final class Tasks {
     }
 
     /**
-     * Runs one task before training, while so many others build the model. Their workers may go on as agents of that trial.
+     * Runs one task before training. Its worker may go on as an agent of that trial.
      *
      * @param meanwhile is done by this thread
      */
@@ -72,30 +73,16 @@ final class Tasks {
             Configuration configuration,
             UUID trial,
             Work<T> work,
-            int others,
-            Work<?> build,
             Runnable meanwhile) {
-        String rows = "training rows";
-        Future<List<Answer<T>>> job = each(context, 1 + others)
+        Future<List<Answer<T>>> job = each(context, 1)
                 .map(task -> {
-                    boolean builds = task > 0 && !SparkEnv.get().executorId().equals("driver");
-                    boolean isFirst = ReadyWorker.claim(trial, () -> {
-                        if (builds) {
-                            here(interpreter, configuration, trial, task, rows, build);
-                        }
-                    });
-                    if (task == 0) {
-                        return here(interpreter, configuration, trial, task, rows, work);
-                    }
-                    if (!builds || !isFirst) {
-                        ForkServer.importAhead(interpreter);
-                    }
-                    return new Answer<T>(null, List.of());
+                    ReadyWorker.claim(trial, () -> {});
+                    return here(interpreter, configuration, trial, task, TRAINING_ROWS, work);
                 })
                 .collectAsync();
         try {
             meanwhile.run();
-            return results(job.get().subList(0, 1)).get(0);
+            return results(job.get()).get(0);
         } catch (ExecutionException e) {
             throw ExceptionUtils.<RuntimeException>rethrow(Objects.requireNonNullElse(e.getCause(), e));
         } catch (InterruptedException e) {
@@ -103,6 +90,30 @@ final class Tasks {
         } finally {
             job.cancel(true); // It has ended, unless this thread has failed.
         }
+    }
+
+    /** Lets the executors of so many tasks, except the trial's, each prepare a worker. Returns the results of those that succeed. */
+    static <T> List<T> besideTrial(
+            JavaSparkContext context,
+            Interpreter interpreter,
+            Configuration configuration,
+            UUID trial,
+            int tasks,
+            Work<T> work) {
+        if (context.isLocal() || tasks == 1) {
+            return List.of();
+        }
+        List<Answer<T>> answers = each(context, tasks)
+                .flatMap(task -> {
+                    List<Answer<T>> own = new ArrayList<>();
+                    ReadyWorker.claim(
+                            trial, () -> own.add(here(interpreter, configuration, trial, task, TRAINING_ROWS, work)));
+                    return own.iterator();
+                })
+                .collect();
+        return answers.stream()
+                .flatMap(answer -> Stream.ofNullable(answer.result))
+                .toList();
     }
 
     /** Lets the executors of so many tasks begin to import PyTorch, without waiting for them. */

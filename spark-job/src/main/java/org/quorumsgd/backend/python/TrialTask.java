@@ -12,6 +12,7 @@ import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.ModelSettings;
 import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.data.arrow.ArrowInput;
@@ -29,7 +30,7 @@ import org.quorumsgd.vector.Vector;
  * What an executor needs for a {@link Trial}, and does with it.
  *
  * @param sample a few training rows, see {@link ArrowTable#sample}, as for the largest
- * @param groups under which the executor offers the initial parameters and buffers of each start
+ * @param groups under which the executor offers the initial parameters and buffers of each start; the last is for other executors
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares them
 record TrialTask(
@@ -75,13 +76,13 @@ record TrialTask(
                 table.largest(),
                 table.schema(),
                 Stream.generate(context.sc()::newRddId)
-                        .limit(2L * starts(configuration))
+                        .limit(2L * starts(configuration) + 1)
                         .toList(),
                 admission);
     }
 
     /** Names the model with the first agent's initial values, and returns the seed of the run, which the model may have chosen. */
-    long begin(Worker worker) {
+    private long begin(Worker worker) {
         long seed = configuration.value(Keys.SEED);
         build(worker, seed, 0);
         if (open.seed) {
@@ -93,6 +94,21 @@ record TrialTask(
 
     private void build(Worker worker, long seed, int agent) {
         code.sendTo(worker, new RandomStreams(seed).key(Purpose.START, agent, 0), run);
+    }
+
+    /** Initial parameters with the answer to {@code initial_digest}. */
+    record Built(long digest, Vector parameters) implements Serializable {}
+
+    /** Builds the model on another executor, from which the driver can fetch it during the trial. Only a large one is offered. */
+    List<Built> buildBeside(Worker worker) {
+        begin(worker);
+        List<Safetensors.Tensor> tensors = List.of(worker.ask(Safetensors.Tensor[].class, "trainable"));
+        long length = tensors.stream().mapToLong(Safetensors.Tensor::length).sum();
+        if (starts(configuration) > 1 || length < LongRounds.LARGE || length > Integer.MAX_VALUE) {
+            return List.of();
+        }
+        Vector offered = initial(worker, tensors, (int) length, groups.get(groups.size() - 1));
+        return List.of(new Built(worker.ask(Long.class, "initial_digest", tensors), offered));
     }
 
     /** Tries the model in a worker. */

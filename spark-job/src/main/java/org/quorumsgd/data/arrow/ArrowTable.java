@@ -4,9 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -29,8 +27,6 @@ import org.quorumsgd.run.SplitRule;
 
 /** A table whose rows have been counted, before they are partitioned. The rows stay where they are. */
 public final class ArrowTable {
-    private static final long MOST_BYTES_AHEAD = 128 << 20;
-
     private final TableOpener opener;
     private final List<String> names;
     private final Optional<String> id;
@@ -38,9 +34,6 @@ public final class ArrowTable {
 
     private final KeyedRows rows;
     private final RowCounts counts;
-
-    /** By the number of agents, until {@link #partition} takes them. */
-    private final Map<Integer, JavaRDD<InternalRow>> shuffled = new ConcurrentHashMap<>();
 
     /**
      * Reads the table that a configuration names once, unless many of its rows are copies.
@@ -169,14 +162,6 @@ public final class ArrowTable {
                 schema);
     }
 
-    /** Does the shuffles of {@link #partition} now, unless the table is so large that this would hold up the report of a mistake. */
-    public void shuffleAhead(int agents) {
-        if (counts.bytes <= MOST_BYTES_AHEAD
-                && !rows.keyed().sparkSession().sparkContext().isStopped()) {
-            shuffled.computeIfAbsent(agents, any -> TaskErrors.unwrapped(() -> SpreadCopies.of(rows.keyed(), agents)));
-        }
-    }
-
     /**
      * Partitions the rows among the agents, and writes each agent's to files in the order of {@link SpreadCopies}.
      *
@@ -191,10 +176,7 @@ public final class ArrowTable {
                 .keyed();
         StructType schema = schema();
         StructType written = ArrowPartition.withId(schema, id);
-        Optional<JavaRDD<InternalRow>> ahead =
-                Optional.ofNullable(shuffled.remove(agents)).filter(any -> !stopped);
-        List<ArrowPartition> partitions = TaskErrors.unwrapped(() -> ahead.orElseGet(
-                        () -> SpreadCopies.of(keyed, agents))
+        List<ArrowPartition> partitions = TaskErrors.unwrapped(() -> SpreadCopies.of(keyed, agents)
                 .mapPartitionsWithIndex(
                         (agent, own) -> List.of(ArrowPartition.write(own, schema, written, files, directory, agent))
                                 .iterator(),

@@ -44,22 +44,22 @@ public record Experiment(
 
     /** @throws InvalidInputException with every problem of data, model and topology */
     public static Experiment prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
-        return prepare(configuration, hadoop, Optional.empty(), false);
+        return prepare(configuration, hadoop, Optional.empty(), Optional.empty());
     }
 
     /**
      * Does the same for a run that may have recorded how it prepares its table.
      *
-     * @param willTrain whether work that only training needs may begin
+     * @param scratch where executors may already write the rows for training
      */
     public static Experiment prepare(
             Configuration configuration,
             org.apache.hadoop.conf.Configuration hadoop,
             Optional<RecordedTable> recorded,
-            boolean willTrain) {
+            Optional<String> scratch) {
         Problems problems = new Problems();
         Topology topology = problems.attempt(() -> Topologies.of(configuration, hadoop));
-        Workload workload = problems.attempt(() -> Workload.prepare(configuration, hadoop, recorded, willTrain));
+        Workload workload = problems.attempt(() -> Workload.prepare(configuration, hadoop, recorded, scratch));
         if (workload != null && configuration.selectsByValidation() && !workload.hasValidationData()) {
             problems.invalid(
                     Keys.DATA_VALIDATION_FRACTION.name(),

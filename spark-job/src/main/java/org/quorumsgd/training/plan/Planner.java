@@ -224,6 +224,11 @@ public final class Planner {
         return plan(request, new Problems());
     }
 
+    /** Does the same for a run that is about to begin, and whose executors are known to share its scratch directory. */
+    public PlannedRun plan(Request request, String scratch) throws IOException {
+        return plan(request, new Problems(), Optional.of(scratch));
+    }
+
     /**
      * Finds everything that can be wrong with configuration, data, model and run directory before any work.
      *
@@ -231,6 +236,10 @@ public final class Planner {
      * @throws InvalidInputException with all of them
      */
     public PlannedRun plan(Request request, Problems problems) throws IOException {
+        return plan(request, problems, Optional.empty());
+    }
+
+    private PlannedRun plan(Request request, Problems problems, Optional<String> scratch) throws IOException {
         Optional<RecordedRun> begun = RecordedRun.resumedBy(request, hadoop);
         Configuration given = onDevice(request, begun);
         Optional<Replay> replay = request.replay().isEmpty()
@@ -248,7 +257,7 @@ public final class Planner {
         Optional<RecordedTable> table = begun.isPresent() && problems.isEmpty()
                 ? Optional.of(begun.get().files())
                 : Optional.empty();
-        Experiment prepared = problems.attempt(() -> Experiment.prepare(effective, hadoop, table, true));
+        Experiment prepared = problems.attempt(() -> Experiment.prepare(effective, hadoop, table, scratch));
         if (prepared != null) {
             planned(request, prepared, begun, replay).checkGranted(problems);
             if (begun.isEmpty()) {

@@ -72,14 +72,15 @@ record PythonWorkload(
     /** The vectors in a worker beside those of the trial: the old position, velocity and squares twice, and the quorum variable. */
     private static final int WORKER_VECTORS = 6;
 
-    private static final String PARTITIONING = "quorum · partitioning the table's rows among agents";
+    /** The partitioning of more rows would hold up the report of a mistake in the model. */
+    private static final long MOST_BYTES_BESIDE_TRIAL = 128 << 20;
 
     /** Counts the table's rows and tries the model, each once for all runs of a command. */
     static PythonWorkload prepare(
             Configuration given,
             org.apache.hadoop.conf.Configuration hadoop,
             Optional<RecordedTable> begun,
-            boolean willTrain) {
+            Optional<String> scratch) {
         Optional<RecordedTable> recorded = begun.filter(RecordedTable::exist);
         PythonCode code = PythonCode.read(given, hadoop);
         Optional<EarlierRun> from = EarlierRun.of(given, hadoop);
@@ -97,12 +98,9 @@ record PythonWorkload(
                 return new ArrowTable(session, given, precedent);
             });
             context.setJobDescription("quorum · trying the Python model");
-            Runnable meanwhile = () -> {
-                if (willTrain) {
-                    context.setJobDescription(PARTITIONING);
-                    table.shuffleAhead(given.value(Keys.AGENTS));
-                }
-            };
+            Runnable meanwhile =
+                    () -> scratch.filter(any -> table.trainingRows() * table.rowBytes() <= MOST_BYTES_BESIDE_TRIAL)
+                            .ifPresent(place -> partitions(context, hadoop, table, given.value(Keys.AGENTS), place));
             Trial trial = TRIALS.get(
                     hadoop,
                     List.of(look, Trial.keyOf(given)),
@@ -395,15 +393,23 @@ record PythonWorkload(
     }
 
     /** Runs that have their scratch directory in common share the rows in it. */
-    @Override
-    public LoadedWorkload load(JavaSparkContext context, String scratch) {
-        context.setJobDescription(PARTITIONING);
+    private static ArrowPartitions partitions(
+            JavaSparkContext context,
+            org.apache.hadoop.conf.Configuration hadoop,
+            ArrowTable table,
+            int agents,
+            String scratch) {
+        context.setJobDescription("quorum · partitioning the table's rows among agents");
         SparkSession session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
-        int agents = configuration.value(Keys.AGENTS);
-        ArrowPartitions rows = PARTITIONS.get(
+        return PARTITIONS.get(
                 hadoop,
                 List.of(table, agents, scratch),
                 keys -> table.partition(session, agents, HadoopFiles.of(context.hadoopConfiguration()), scratch));
+    }
+
+    @Override
+    public LoadedWorkload load(JavaSparkContext context, String scratch) {
+        ArrowPartitions rows = partitions(context, hadoop, table, configuration.value(Keys.AGENTS), scratch);
         Map<String, byte[]> decisions = LoadedWorkload.decisions(table.split(), leaks.seen(), table.reading());
         Map<String, ModelWriter> files = LoadedWorkload.writers(decisions);
         files.putAll(trial.model().files());

@@ -32,23 +32,23 @@ public interface Workload {
      * @throws InvalidInputException with every problem of data and model
      */
     static Workload prepare(Configuration given, org.apache.hadoop.conf.Configuration hadoop) {
-        return prepare(given, hadoop, Optional.empty(), false);
+        return prepare(given, hadoop, Optional.empty(), Optional.empty());
     }
 
     /**
      * Does the same for a run that may have recorded how it prepares its table.
      *
-     * @param willTrain whether work that only training needs may begin
+     * @param scratch where executors may already write the rows for training
      */
     static Workload prepare(
             Configuration given,
             org.apache.hadoop.conf.Configuration hadoop,
             Optional<RecordedTable> recorded,
-            boolean willTrain) {
+            Optional<String> scratch) {
         Configuration configuration = given.withRuleLoaded();
         if (configuration.value(Keys.PROBLEM) == ProblemName.IMAGES
                 && configuration.value(Keys.MODEL_PYTHON).isPresent()) {
-            return PythonWorkload.prepare(configuration, hadoop, recorded, willTrain);
+            return PythonWorkload.prepare(configuration, hadoop, recorded, scratch);
         }
         return switch (configuration.value(Keys.PROBLEM)) {
             case IMAGES -> {

@@ -4,6 +4,7 @@ Usage: large_fits.py FUNCTION DIRECTORY SPARK-SETTINGS KEYWORDS, the last two as
 """
 
 import json
+import os
 import sys
 import threading
 import time
@@ -54,6 +55,27 @@ def trained(rows, directory, parts, **keys):
     fitted = QuorumTorch(**parts, **keys).fit(rows)
     assert not resumptions(fitted)
     require_predictions_of_the_module(fitted, rows, parts)
+    return fitted
+
+
+def built_differently(rows, directory, parts, **keys):
+    """Each build has other values, which no step changes."""
+
+    def model():
+        module, value = parts["model"](), 1 + int.from_bytes(os.urandom(2), "little")
+        for parameter in module.parameters():
+            nn.init.constant_(parameter, value)
+        with (directory / "built").open("a") as notes:
+            print(value, os.getpid(), file=notes)
+        return module
+
+    def loss(module, batch):
+        return 0 * parts["predict"](module, batch).mean() + 1
+
+    fitted = QuorumTorch(**parts | {"model": model, "loss": loss}, **keys).fit(rows)
+    values, workers = zip(*map(str.split, (directory / "built").read_text().splitlines()), strict=True)
+    of_trial = values[workers.index(max(workers, key=workers.count))]
+    assert torch.cat([each.unique() for each in fitted.module().parameters()]).unique().tolist() == [int(of_trial)]
     return fitted
 
 

@@ -149,6 +149,11 @@ def test_a_model_too_large_for_the_heap_is_stopped_resumed_saved_loaded_and_appl
 
 
 @pytest.mark.long
+def test_executors_that_build_other_values_take_those_of_the_trial(tmp_path):
+    in_a_new_session("built_differently", tmp_path, CLUSTER, model=3)
+
+
+@pytest.mark.long
 def test_a_model_too_large_for_the_heap_has_a_warm_start(tmp_path):
     in_a_new_session("warm_started", tmp_path, LOCAL | SMALL_HEAP, model=90, agents=1)
 

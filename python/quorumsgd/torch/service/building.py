@@ -114,6 +114,10 @@ class Building:
     def give_up_determinism(self) -> None:
         determinism.give_up()
 
+    def least_size(self) -> dict[str, Any]:
+        """Leaves the optimiser out, because building one might change a module that an agent will get."""
+        return memory.size(replace(self.definition, optimizer=None), self._vectors.device)
+
     def trainable(self) -> list[Described]:
         """Describes the parameters that an optimiser is likely to get."""
         return exchanged.trained(replace(self.definition, optimizer=None))

@@ -1,6 +1,8 @@
 package org.quorumsgd.backend.python;
 
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -9,11 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The one worker of this JVM that has built a large model before training, and waits to become one of its agents. */
 final class ReadyWorker {
-    private static final Object CLAIM = new Object();
+    private static final Set<UUID> CLAIMED = new HashSet<>();
     private static final int WAITING_SECONDS = 120;
 
     private static @Nullable Waiting waiting;
-    private static @Nullable UUID claimed;
 
     /** @param visit tells this wait from a later one of the same worker */
     private record Waiting(UUID trial, Worker worker, Object visit) {}
@@ -22,9 +23,8 @@ final class ReadyWorker {
 
     /** Does some work if this is the trial's first task in this JVM. Others wait, because the memory may suffice for only one model. */
     static void claim(UUID trial, Runnable first) {
-        synchronized (CLAIM) {
-            if (!trial.equals(claimed)) {
-                claimed = trial;
+        synchronized (CLAIMED) {
+            if (CLAIMED.add(trial)) {
                 first.run();
             }
         }

@@ -1,6 +1,7 @@
 package org.quorumsgd.backend.python;
 
 import java.io.Serializable;
+import java.util.List;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
@@ -81,7 +82,7 @@ public record Scheduler(
                             worker.ask(Double.class, "peak_momentum_gain"),
                             worker.ask(OnPlateau.class, "plateau"));
                 },
-                () -> {});
+                List.of());
     }
 
     @Override

@@ -65,7 +65,7 @@ final class Tasks {
     /**
      * Runs one task before training. Its worker may go on as an agent of that trial.
      *
-     * @param meanwhile is done by this thread
+     * @param meanwhile are done by this thread, one after another, until the task has ended
      */
     static <T> T beforeTraining(
             JavaSparkContext context,
@@ -73,7 +73,7 @@ final class Tasks {
             Configuration configuration,
             UUID trial,
             Work<T> work,
-            Runnable meanwhile) {
+            List<Runnable> meanwhile) {
         Future<List<Answer<T>>> job = each(context, 1)
                 .map(task -> {
                     ReadyWorker.claim(trial, () -> {});
@@ -81,7 +81,7 @@ final class Tasks {
                 })
                 .collectAsync();
         try {
-            meanwhile.run();
+            meanwhile.stream().takeWhile(next -> !job.isDone()).forEach(Runnable::run);
             return results(job.get()).get(0);
         } catch (ExecutionException e) {
             throw ExceptionUtils.<RuntimeException>rethrow(Objects.requireNonNullElse(e.getCause(), e));

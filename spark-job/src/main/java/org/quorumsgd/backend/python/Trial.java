@@ -3,10 +3,8 @@ package org.quorumsgd.backend.python;
 import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -22,7 +20,6 @@ import org.quorumsgd.engine.sharding.DriverVector;
 import org.quorumsgd.engine.sharding.ShardsLostException;
 import org.quorumsgd.engine.sharding.SliceId;
 import org.quorumsgd.platform.resources.Machine;
-import org.quorumsgd.vector.Vector;
 
 /**
  * What an executor finds when it builds the user's model and tries it on a few rows, before any training.
@@ -154,29 +151,21 @@ public record Trial(
         try {
             for (int attempt = 1; ; attempt++) {
                 try {
-                    Map<Long, Vector> early = new HashMap<>();
-                    Runnable beside = () -> {
-                        int tasks = workers(context, configuration);
-                        Tasks.besideTrial(
-                                        context,
-                                        interpreter,
-                                        configuration,
-                                        trial.id(),
-                                        tasks,
-                                        (worker, task) -> trial.buildBeside(worker))
-                                .stream()
-                                .flatMap(List::stream)
-                                .limit(1)
-                                .forEach(built -> early.put(built.digest(), DriverVector.of(built.parameters())));
-                        meanwhile.run();
-                    };
+                    EarlyValues early = new EarlyValues();
+                    Runnable build = () -> early.offer(Tasks.besideTrial(
+                            context,
+                            interpreter,
+                            configuration,
+                            trial.id(),
+                            workers(context, configuration),
+                            (worker, task) -> trial.buildBeside(worker)));
                     return Tasks.beforeTraining(
                                     context,
                                     interpreter,
                                     configuration,
                                     trial.id(),
                                     (worker, task) -> trial.run(worker),
-                                    beside)
+                                    List.of(build, early::fetch, meanwhile))
                             .fetched(early);
                 } catch (ShardsLostException e) { // The executor has gone with the initial values, or is out of reach.
                     if (attempt == ATTEMPTS) {
@@ -200,16 +189,11 @@ public record Trial(
         return Math.min(configuration.value(Keys.AGENTS), context.defaultParallelism());
     }
 
-    /**
-     * Returns this trial with its initial values on the driver.
-     *
-     * @param early parameters that are there already, by their digest
-     */
-    private Trial fetched(Map<Long, Vector> early) {
+    /** Returns this trial with its initial values on the driver. */
+    private Trial fetched(EarlyValues early) {
         List<Model> here = starts.stream()
                 .map(start -> new Model(
-                        Objects.requireNonNullElseGet(
-                                early.get(builtDigest), () -> DriverVector.of(start.parameters())),
+                        early.with(builtDigest).orElseGet(() -> DriverVector.of(start.parameters())),
                         DriverVector.of(start.statistics())))
                 .toList();
         return new Trial(model, findings, settings, here, builtDigest, sample, size, machine, id);

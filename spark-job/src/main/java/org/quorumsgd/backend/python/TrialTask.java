@@ -96,19 +96,17 @@ record TrialTask(
         code.sendTo(worker, new RandomStreams(seed).key(Purpose.START, agent, 0), run);
     }
 
-    /** Initial parameters with the answer to {@code initial_digest}. */
-    record Built(long digest, Vector parameters) implements Serializable {}
-
     /** Builds the model on another executor, from which the driver can fetch it during the trial. Only a large one is offered. */
-    List<Built> buildBeside(Worker worker) {
+    List<EarlyValues.Built> buildBeside(Worker worker) {
         begin(worker);
         List<Safetensors.Tensor> tensors = List.of(worker.ask(Safetensors.Tensor[].class, "trainable"));
         long length = tensors.stream().mapToLong(Safetensors.Tensor::length).sum();
         if (starts(configuration) > 1 || length < LongRounds.LARGE || length > Integer.MAX_VALUE) {
             return List.of();
         }
+        admission.check(worker.ask(ModelSize.class, "least_size"), Machine.here());
         Vector offered = initial(worker, tensors, (int) length, groups.get(groups.size() - 1));
-        return List.of(new Built(worker.ask(Long.class, "initial_digest", tensors), offered));
+        return List.of(new EarlyValues.Built(worker.ask(Long.class, "initial_digest", tensors), offered));
     }
 
     /** Tries the model in a worker. */

@@ -37,6 +37,7 @@ import org.quorumsgd.data.arrow.ArrowPartitions;
 import org.quorumsgd.data.arrow.ArrowTable;
 import org.quorumsgd.data.reading.Precedent;
 import org.quorumsgd.data.table.select.TablePlan;
+import org.quorumsgd.engine.KryoRequirement;
 import org.quorumsgd.platform.io.HadoopFiles;
 import org.quorumsgd.platform.resources.GrantedMemory;
 import org.quorumsgd.platform.resources.SparkSettings;
@@ -399,6 +400,7 @@ record PythonWorkload(
             ArrowTable table,
             int agents,
             String scratch) {
+        KryoRequirement.check(context, "");
         context.setJobDescription("quorum · partitioning the table's rows among agents");
         SparkSession session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
         return PARTITIONS.get(

@@ -42,7 +42,7 @@ import org.quorumsgd.training.workload.Workload;
 /**
  * Turns a request and the facts about data and cluster into a plan. It chooses in this order: the device, a draft from a look at the data, the
  * agents, the settings that follow from the data's statistics, and the placement. A run that has begun gets what it has
- * recorded instead, and only its placement is chosen again. It writes nothing.
+ * recorded instead, and only its placement is chosen again. It writes nothing, except rows into a scratch directory that it is given.
  */
 public final class Planner {
     private static final Set<Key<?>> READING_OF_IMAGES = Set.of(

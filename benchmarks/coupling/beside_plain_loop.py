@@ -8,6 +8,7 @@ Results are added to a file, and what it already holds is not measured again.
 """
 
 import argparse
+import copy
 import json
 import math
 import tempfile
@@ -41,6 +42,10 @@ def take(rows: Rows, index: Tensor) -> Rows:
 
 
 def plain_loop(family: Family, rows: Rows, seed: int, averaged_every: int | None) -> nn.Module:
+    return last_and_average(family, rows, seed, averaged_every)[bool(averaged_every)]
+
+
+def last_and_average(family: Family, rows: Rows, seed: int, averaged_every: int | None) -> tuple[nn.Module, nn.Module]:
     torch.manual_seed(seed)
     model, count, size = (family.model(), len(rows["x"]), family.agents * family.batch_size)
     optimizer = family.optimizer(model)
@@ -56,9 +61,9 @@ def plain_loop(family: Family, rows: Rows, seed: int, averaged_every: int | None
         if averaged_every and (family.steps - step) % averaged_every == 0:
             share = min(0.5, 10 / (10 + math.ceil(step / averaged_every)))
             average.lerp_(parameters_to_vector(model.parameters()).detach(), share)
-    if averaged_every:
-        vector_to_parameters(average, model.parameters())
-    return model
+    averaged = copy.deepcopy(model)
+    vector_to_parameters(average, averaged.parameters())
+    return model, averaged
 
 
 def split(family: Family) -> tuple[Tensor, Tensor]:

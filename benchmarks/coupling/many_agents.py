@@ -1,15 +1,12 @@
-"""Gives recipes that are tuned on one device to many agents, and compares them with DistributedDataParallel (DDP).
+"""Gives recipes that are tuned on one device to 2 to 64 agents, and compares them with DistributedDataParallel (DDP).
 
-All train for the same epochs. DDP is a plain loop with the batch of all agents. Its rate, like that of the recipe, is
-the best on a grid of factors of two, which is chosen on validation rows. Quorum gets the recipe's rate, or DDP's.
-Results are added to two files, and what they already hold is not measured again.
+DDP is tuned again for each number of agents by references.py, which can also add DDP with Muon. Quorum gets the
+recipe's rate, or DDP's, and trains for some shares of DDP's epochs. Between those, the report interpolates the share
+and the exchanges that reach DDP's test loss. Results are added to two files, and what they hold is not measured again.
 """
 
-import argparse
 import json
 import math
-from dataclasses import replace
-from functools import cache
 from itertools import product
 from pathlib import Path
 from typing import Any
@@ -19,68 +16,59 @@ import numpy as np
 import pandas as pd
 import recipes
 import torch
-from beside_plain_loop import VALIDATION_ROWS, fit, plain_loop, recorded, split, take
-from families import Family
+from beside_plain_loop import fit, recorded
 from matplotlib.figure import Figure
 from pyspark import cloudpickle
 from pyspark.sql import SparkSession
-from torch import Tensor, nn
+from references import KINDS, arguments, loss_of, parts, record, reference, spread_over
+
+CASE = ["rates", "agents", "family", "seed"]
 
 
-def parts(family: Family) -> tuple[Tensor, Tensor, Tensor]:
-    """Returns the test rows, those that choose a rate, and those of a fit."""
-    test, rest = split(family)
-    return test, rest[: len(rest) // 8], rest[len(rest) // 8 :]
+def _geometric_mean(values: pd.Series) -> float:
+    return float(np.exp(np.log(values).mean()))
 
 
-def spread_over(family: Family, agents: int) -> Family:
-    return replace(family, agents=agents, steps=family.steps // agents)
+def needed(runs: pd.DataFrame) -> pd.Series:
+    """Returns the least share of the epochs that reaches DDP's loss, with its exchanges. Nothing is extrapolated."""
+    runs = runs.sort_values("share")
+    reaching = np.flatnonzero(runs.over_ddp <= 1)
+    if not len(reaching):
+        return pd.Series({"epochs": f"> {runs.share.iloc[-1]:g}", "exchanges": f"> {runs.rounds.iloc[-1]}"})
+    if reaching[0] == 0:
+        return pd.Series({"epochs": f"< {runs.share.iloc[0]:g}", "exchanges": f"< {runs.rounds.iloc[0]}"})
+    around = np.log(runs[["over_ddp", "share", "rounds"]].iloc[[reaching[0], reaching[0] - 1]])
+    share, rounds = (math.exp(np.interp(0, around.over_ddp, around[name])) for name in ("share", "rounds"))
+    return pd.Series({"epochs": f"{share:.2f}", "exchanges": f"{rounds:.0f}"})
 
 
-@torch.no_grad()
-def loss_of(family: Family, model: nn.Module, index: Tensor) -> float:
-    return float(family.loss(model.eval(), take(family.rows, index)).nan_to_num(math.inf))
-
-
-def reference(file: Path, name: str, recipe: Family, agents: int, seed: int) -> dict[str, Any]:
-    """Returns the plain loop's losses at its best rate. The first seed in the file chooses that rate."""
-    case = {"family": name, "agents": agents}
-    if known := recorded(file, **case, seed=seed):
-        return known[0]
-    test, held, rest = parts(recipe)
-
-    @cache
-    def losses(factor: float) -> dict[str, float]:
-        family = spread_over(recipe, agents).at_rate(factor).starting_at(seed)
-        model = plain_loop(family, take(family.rows, rest[VALIDATION_ROWS:]), seed, None)
-        return {"factor": factor, "validation": loss_of(family, model, held), "test": loss_of(family, model, test)}
-
-    if known := recorded(file, **case):
-        best = known[0]["factor"]
-    else:
-        best = 1.0 if agents == 1 else 2 * reference(file, name, recipe, 1, seed)["factor"]
-        while (better := min(best, best / 2, best * 2, key=lambda each: losses(each)["validation"])) != best:
-            best = better
-    return _record(file, case | {"seed": seed} | losses(best))
-
-
-def _record(file: Path, result: dict[str, Any]) -> dict[str, Any]:
-    with file.open("a") as lines:
-        print(json.dumps(result), file=lines)
-    return result
-
-
-def report(results: pd.DataFrame, references: pd.DataFrame, file: Path) -> None:
+def report(results: pd.DataFrame, references: pd.DataFrame) -> pd.DataFrame:
+    """Prints the ratios of the test losses, and returns the results with them."""
     keys = ["family", "agents", "seed"]
-    alone = references[references.agents == 1].set_index(["family", "seed"]).test.rename("alone")
-    table = results.join(references.set_index(keys).test.rename("DDP"), keys).join(alone, ["family", "seed"])
-    table = table.assign(over_ddp=table.test / table.DDP, over_one=table.test / table.alone)
-    columns = ["over_ddp", "over_one", "rounds", "useful", "warnings"]
-    print(table.pivot_table(columns, ["rates", "agents", "family"], sort=False).round(2).to_string())
-    for (rates, agents), own in table.groupby(["rates", "agents"]):
-        mean = np.exp(np.log(own.over_ddp).mean())
-        print(f"{agents} agents, rate of {rates}: over DDP {mean:.3f} (geometric mean), worst {own.over_ddp.max():.2f}")
-    shown = table[table.rates == "one-device"].assign(ddp=table.DDP / table.alone)
+    losses = references.pivot_table("test", keys, "kind").reindex(columns=KINDS)
+    table = results.join(losses, keys).join(losses.ddp.xs(1, level="agents").rename("alone"), ["family", "seed"])
+    table = table.assign(over_ddp=table.test / table.ddp, over_muon=table.test / table.muon)
+    table["period"] = table.steps / table.rounds
+    shown = table.pivot_table(["over_ddp", "over_muon", "period", "useful"], CASE, "share").round(2)
+    shown[[("needs", "epochs"), ("needs", "exchanges")]] = table.groupby(CASE).apply(needed, include_groups=False)
+    print(shown.to_string())
+    summary = table.groupby(["rates", "share", "agents"]).agg(
+        runs=("over_ddp", "count"),
+        over_ddp=("over_ddp", _geometric_mean),
+        worst=("over_ddp", "max"),
+        with_muon=("over_muon", "count"),
+        over_muon=("over_muon", _geometric_mean),
+        period=("period", _geometric_mean),
+    )
+    print("\nGeometric means, and the worst ratio:", summary.round(3).to_string(), sep="\n")
+    return table
+
+
+def plot(table: pd.DataFrame, file: Path) -> None:
+    shown = table[(table.rates == "one-device") & (table.share == 1)]
+    shown = shown.assign(over_one=shown.test / shown.alone, ddp=shown.ddp / shown.alone)
+    if shown.empty:
+        return
     figure = Figure(figsize=(11, 4.6), layout="constrained")
     panels = figure.subplots(2, math.ceil(shown.family.nunique() / 2), sharex=True, squeeze=False)
     for axes, (name, own) in zip(panels.flat, shown.groupby("family", sort=False), strict=False):
@@ -98,14 +86,10 @@ def report(results: pd.DataFrame, references: pd.DataFrame, file: Path) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, epilog=recipes.__doc__)
-    parser.add_argument("data", type=Path)
-    parser.add_argument("--agents", type=int, nargs="+", default=[8, 32])
-    parser.add_argument("--seeds", type=int, nargs="+", default=[1])
-    parser.add_argument("--only", nargs="+", metavar="FAMILY")
+    parser = arguments(__doc__)
+    parser.add_argument("--shares", type=float, nargs="+", default=[1, 0.5], help="of DDP's epochs")
     parser.add_argument("--rates", nargs="+", choices=["one-device", "whole-batch"], default=["one-device"])
     parser.add_argument("--set", type=json.loads, default={}, help="further keywords of QuorumTorch, as JSON")
-    parser.add_argument("--references", type=Path, default=Path("references.jsonl"))
     parser.add_argument("--results", type=Path, default=Path("many-agents.jsonl"))
     parser.add_argument("--plot", type=Path, default=Path("many-agents.png"))
     options = parser.parse_args()
@@ -115,25 +99,28 @@ def main() -> None:
     settings: dict[str, Any] = {"spark.ui.showConsoleProgress": "false", "spark.driver.memory": "3g"}
     spark = SparkSession.builder.master("local[2]").config(map=settings).getOrCreate()
     models = recipes.recipes(options.data)
-    for seed, agents, name, rates in product(options.seeds, options.agents, options.only or models, options.rates):
-        case = {"family": name, "agents": agents, "seed": seed, "rates": rates, "set": options.set}
+    cases = product(options.seeds, options.shares, options.agents, options.only or models, options.rates)
+    for seed, share, agents, name, rates in cases:
+        case = {"family": name, "agents": agents, "seed": seed, "rates": rates, "share": share, "set": options.set}
         if recorded(options.results, **case):
             continue
         alone, ddp = (reference(options.references, name, models[name], each, seed) for each in (1, agents))
         factor = (alone if rates == "one-device" else ddp)["factor"]
-        family = spread_over(models[name], agents).at_rate(factor).starting_at(seed)
+        family = spread_over(models[name], agents, share).at_rate(factor).starting_at(seed)
         test, held, rest = parts(family)
         trained = fit(spark, family, rest, seed, options.set)
         model, summary = trained.module(), trained.summary
         counts = {
+            "algorithm": trained.configuration["algorithm"],
+            "steps": family.steps,
             "rounds": summary["rounds"],
             "useful": summary.get("useful_agents"),
             "warnings": len(trained.warnings),
         }
         losses = {"validation": loss_of(family, model, held), "test": loss_of(family, model, test)}
-        _record(options.results, case | losses | counts)
+        record(options.results, case | losses | counts)
     results = pd.DataFrame(recorded(options.results, set=options.set))
-    report(results, pd.DataFrame(recorded(options.references)), options.plot)
+    plot(report(results, pd.DataFrame(recorded(options.references))), options.plot)
 
 
 if __name__ == "__main__":

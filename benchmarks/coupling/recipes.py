@@ -34,6 +34,8 @@ from torch.optim import SGD, Adam, AdamW
 
 # No constant of the default was chosen on these.
 HELD_OUT = ["recurrent", "autoencoder"]
+# PyTorch's Muon takes no kernels, and embeddings stay with Adam.
+WITHOUT_MUON = ["convolutions", "recommender"]
 
 
 def _convolutions() -> nn.Module:
@@ -44,10 +46,10 @@ def _convolutions() -> nn.Module:
     return nn.Sequential(nn.Unflatten(1, (1, 14, 14)), *layers)
 
 
-def _low_rank() -> nn.Module:
+def _low_rank(layers: int) -> nn.Module:
     from peft import LoraConfig, inject_adapter_in_model
 
-    model = Intents(77, 1)
+    model = Intents(77, layers)
     inject_adapter_in_model(LoraConfig(r=8, lora_alpha=16, target_modules=["query", "value", "dense"]), model.encoder)
     return model
 
@@ -99,7 +101,11 @@ def recipes(data: Path) -> dict[str, Family]:
         "convolutions": Family(fashion, _convolutions, classify, momentum, 1, 6400, cosine, 16),
         "recommender": _recommender(data),
         "pretrained": adam_w(questions, partial(Intents, 77, 1), 4e-4, 3200, 4),
-        "LoRA": adam_w(questions, _low_rank, 0.004, 3200, 4),
+        "LoRA": adam_w(questions, partial(_low_rank, 1), 0.004, 3200, 4),
+        "whole MiniLM": adam_w(questions, partial(Intents, 77, 6), 2e-4, 896, 8),
+        "whole MiniLM, LoRA": adam_w(questions, partial(_low_rank, 6), 0.004, 896, 8),
+        "long characters": adam_w({"x": windows[:, :8], "y": windows[:, 8]}, of_windows, 0.008, 16_000),
+        "long Transformer": adam_w(plays, partial(Characters, count, False), 0.01, 16_000, 8),
         "recurrent": Family(
             plays, partial(Characters, count, True), classify, optimiser(Adam, 0.005), 1, 6400, None, 8
         ),

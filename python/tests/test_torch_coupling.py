@@ -203,7 +203,8 @@ def test_an_autoencoder_does_not_collapse(spark):
 
 
 @pytest.mark.long
-def test_a_one_cycle_recipe_learns(spark):
+@pytest.mark.parametrize("algorithm", [None, "spectral"])
+def test_a_one_cycle_recipe_learns(spark, algorithm):
     trained, held = fit(
         spark,
         DIGITS,
@@ -213,6 +214,7 @@ def test_a_one_cycle_recipe_learns(spark):
         scheduler=lambda optimizer, steps: OneCycleLR(optimizer, 0.5, total_steps=steps),
         agents=4,
         epochs=30,
+        algorithm=algorithm,
     )
 
     assert error(trained, held) < 0.06

@@ -19,7 +19,7 @@ import org.quorumsgd.vector.Sums;
 import org.quorumsgd.vector.Vector;
 
 /**
- * A nonlinear filter (Boffi &amp; Slotine 2020, sec. 6.2) for many agents, which have no momentum of their own. They begin each round at q and
+ * A nonlinear filter (Boffi &amp; Slotine 2020, sec. 6.2) for agents that have no momentum of their own. They begin each round at q and
  * move by d^i, with the mean d. For each tensor:
  *
  * <pre>
@@ -70,7 +70,10 @@ final class Spectral extends SynchronousRule {
         return steps.findsOwnRate()
                 ? byLoss
                 : new RateSteering(
-                        byLoss, steps.peakRate(), Math.max(1, Math.sqrt(byLoss.agents() / 2.0)) * steps.momentumGain());
+                        byLoss,
+                        steps.peakRate(),
+                        Math.max(1, Math.sqrt(byLoss.agents() / 2.0)) * steps.momentumGain(),
+                        !steps.isAdaptive() && steps.momentumGain() > 1);
     }
 
     @Override

@@ -11,13 +11,22 @@ import org.quorumsgd.rule.Round;
  * <p>The factor begins at 0.5 and stays at least 0.05. For {@code spectral} it is at most sqrt(p / 2), which SGD's
  * momentum m raises by 1 / (1 - m), because the agents step without that momentum.
  *
+ * <p>Without its momentum, SGD becomes unstable long before that limit, and the spread warns only when it has. Its factor therefore rises slowly
+ * after the first rounds, and aims at a smaller spread.
+ *
  * @param byLoss gives the lengths and the setbacks; its share of the momentum holds the share of the largest factor
+ * @param isFragile whether the agents take such steps of SGD
  */
-public record RateSteering(Steering byLoss, double peakRate, double largestFactor) implements RoundRule {
+public record RateSteering(Steering byLoss, double peakRate, double largestFactor, boolean isFragile)
+        implements RoundRule {
     private static final double WIDE = 0.1;
     private static final double FIRST_FACTOR = 0.5;
     private static final double LEAST_FACTOR = 0.05;
     private static final double FASTEST_GROWTH = 2;
+
+    private static final double WIDE_IF_FRAGILE = 0.05;
+    private static final double GROWTH_IF_FRAGILE = 1.1;
+    private static final int FIRST_ROUNDS = 4;
 
     /** In standard errors of the loss. It also divides the factor, which the exchange may then double. */
     private static final double SETBACK = 3;
@@ -47,8 +56,9 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
 
     @Override
     public Pace afterExchange(Pace pace, int steps, double spread, double centreNorm, double rate) {
-        double room = WIDE * rate / peakRate * centreNorm / Math.sqrt(spread);
-        double change = room > 0 ? Math.min(FASTEST_GROWTH, Math.sqrt(room)) : 1;
+        double room = (isFragile ? WIDE_IF_FRAGILE : WIDE) * rate / peakRate * centreNorm / Math.sqrt(spread);
+        boolean isCareful = isFragile && pace.step() >= (long) FIRST_ROUNDS * steps;
+        double change = room > 0 ? Math.min(isCareful ? GROWTH_IF_FRAGILE : FASTEST_GROWTH, Math.sqrt(room)) : 1;
         return with(pace, Steering.State.of(pace), change * factor(pace)).after(steps, spread);
     }
 

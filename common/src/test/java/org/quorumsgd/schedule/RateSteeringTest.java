@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RateSteeringTest {
-    private final RateSteering rule = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, 4);
+    private final RateSteering rule = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, 4, false);
     private Pace pace = Pace.START;
     private int rounds;
 
@@ -43,5 +43,17 @@ final class RateSteeringTest {
         for (int loss = 1; loss < 20; loss++) {
             assertThat(round(0.001, 1, loss)).isGreaterThanOrEqualTo(0.5);
         }
+    }
+
+    @Test
+    void theFactorOfSgdDoublesOnlyInTheFirstRounds() {
+        RateSteering ofSgd = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, 100, true);
+        Pace pace = Pace.START;
+
+        for (int round = 0; round < 6; round++) {
+            pace = ofSgd.afterExchange(pace, 5, 1e-12, 1, 0.01);
+        }
+
+        assertThat(ofSgd.decide(6, pace).rateFactor()).isCloseTo(0.5 * 16 * 1.1 * 1.1, within(1e-9));
     }
 }

@@ -1,7 +1,7 @@
 """Tunes the plain loops with which many_agents.py compares Quorum. Several processes may fill one file.
 
 Each has the batch of all agents, as DistributedDataParallel (DDP) has. `ddp` takes the recipe's optimiser, and `muon`
-gives its weight matrices to Muon. The rate is doubled or halved until both neighbours are worse on validation rows.
+gives its hidden matrices to Muon. The rate is doubled or halved until both neighbours are worse on validation rows.
 These also choose between the last parameters and their moving average.
 """
 
@@ -46,10 +46,12 @@ def loss_of(family: Family, model: nn.Module, index: Tensor) -> float:
 
 def _with_muon(family: Family) -> Family:
     def optimizer(model: nn.Module) -> Optimizer:
-        tables = {id(each.weight) for each in model.modules() if isinstance(each, nn.Embedding)}
+        layers = [each for each in model.modules() if isinstance(each, nn.Linear | nn.GRU | nn.MultiheadAttention)]
+        layers.remove(getattr(model, "read", layers[-1]))  # the head
+        hidden = {id(each) for layer in layers for each in layer.parameters(recurse=False) if each.ndim == 2}
         usual = family.optimizer(model)
         (group,) = usual.param_groups
-        matrices = {id(each): each for each in group["params"] if each.ndim == 2 and id(each) not in tables}
+        matrices = {id(each): each for each in group["params"] if id(each) in hidden}
         group["params"] = [each for each in group["params"] if id(each) not in matrices]
         muon = torch.optim.Muon(
             list(matrices.values()), group["lr"], group["weight_decay"], adjust_lr_fn="match_rms_adamw"

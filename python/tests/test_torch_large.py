@@ -14,6 +14,7 @@ import torch
 from torch import nn
 
 from quorumsgd import InvalidInputError, QuorumTorch, QuorumTorchModel
+from quorumsgd.torch import footprint
 
 
 def wide(layers, optimizer):
@@ -33,8 +34,9 @@ def numbers(spark):
     return spark.range(400).selectExpr("id / 400 AS x")
 
 
-def test_a_large_model_is_delayed_by_default_and_held_with_the_same_result(spark, tmp_path):
-    settings = wide(5, torch.optim.AdamW) | {"agents": 2, "algorithm": "diloco", "coupling_period": 4, "rounds": 4}
+@pytest.mark.parametrize("algorithm", ["diloco", "spectral"])
+def test_a_large_model_is_delayed_by_default_and_held_with_the_same_result(spark, tmp_path, algorithm):
+    settings = wide(5, torch.optim.AdamW) | {"agents": 2, "algorithm": algorithm, "coupling_period": 4, "rounds": 4}
 
     packed, held = (QuorumTorch(**settings, placement=each).fit(numbers(spark)) for each in ("packed", "auto"))
     held.save(str(tmp_path / "saved"))
@@ -49,6 +51,17 @@ def test_a_large_model_is_delayed_by_default_and_held_with_the_same_result(spark
     parts = held.summary["time"]
     assert parts.pop("total") == pytest.approx(sum(parts.values()))
     assert all(parts[name] > 0 for name in ("start", "steps", "exchanges", "evaluation", "delivery"))
+
+
+@pytest.mark.cpu_only
+@pytest.mark.parametrize(
+    ("layer", "expected"), [(nn.Linear(100, 30, bias=False), 3 * 2 * 8 * 100 * 30), (nn.Conv1d(8, 8, 3), None)]
+)
+def test_the_operations_of_a_step_are_counted_or_unknown(layer, expected):
+    with footprint.counting() as operations:
+        layer(torch.ones(8, 100, requires_grad=True)).sum().backward()
+
+    assert operations() == expected
 
 
 def test_a_buffer_that_would_miss_the_delayed_steps_is_named(spark):

@@ -1,9 +1,11 @@
-"""Measures and limits the memory that some work allocates, whatever else the machine does."""
+"""Counts the memory and the arithmetic of some work, whatever else the machine does, and limits that memory."""
 
 import itertools
+import re
 import sys
 import threading
 import tracemalloc
+import warnings
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -14,6 +16,8 @@ import torch
 # Less than this is the noise of the interpreter and of its other threads.
 _LEAST_PYTHON_BYTES = 1 << 18
 _HALF_PRECISION = {"c10::Half", "c10::BFloat16"}
+# PyTorch counts matrix products, and of these operators only some forward convolutions.
+_COSTLY = re.compile(r"aten::(conv(_transpose)?[123]d|lstm|gru|rnn_tanh|rnn_relu)")
 # A process has one profiler, and a server may have several models.
 _PROFILER = threading.Lock()
 
@@ -45,6 +49,23 @@ def of(work: Callable[[], object]) -> Footprint:
         of_tensors + (of_python if of_python >= _LEAST_PYTHON_BYTES else 0),
         any(_HALF_PRECISION.intersection(event.dtypes()) for event in events),
     )
+
+
+@contextmanager
+def counting(*, is_wanted: bool = True) -> Iterator[Callable[[], int | None]]:
+    """Yields a function that afterwards returns the block's floating-point operations, or None if they are unknown."""
+    if not (is_wanted and is_measurable()):
+        yield lambda: None
+        return
+    profiler: Any = torch.autograd.profiler
+    found: list[int] = []
+    with _PROFILER, warnings.catch_warnings():
+        warnings.filterwarnings("ignore", "Failed to (compute|save).*flops")
+        with profiler.profile(with_flops=True) as profile:
+            yield lambda: found[0] if found else None
+        events = profile.kineto_results.events()
+        if all(event.flops() for event in events if _COSTLY.fullmatch(event.name())):
+            found.append(sum(event.flops() for event in events))
 
 
 @contextmanager

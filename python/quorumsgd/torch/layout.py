@@ -86,6 +86,7 @@ class Findings(TypedDict):
     deviceMemory: DeviceMemory | None
     nondeterministic: str | None
     rowSeconds: float
+    stepOperations: int | None
     predicts: bool
     reproducible: bool
     unsaved: list[str]

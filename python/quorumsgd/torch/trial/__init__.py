@@ -14,10 +14,12 @@ import torch
 from torch import Tensor
 from torch.utils._pytree import tree_leaves
 
+from quorumsgd._keys import LARGE
 from quorumsgd.torch import (
     determinism,
     evaluation,
     flash,
+    footprint,
     loss_scale,
     optimizer,
     predictions,
@@ -83,9 +85,11 @@ def run(
     _gradient(network, network.minibatch(batches[1], 1), position.perturb(2), reference.buffers, gradient)
     position.reset()
     reproducible = True
-    for _ in range(2):
+    for is_last in (False, True):
         began = time.perf_counter()
-        rest = _gradient(network, network.minibatch(batches[0]), position, reference.buffers, gradient)
+        # Nothing is compiled in the last pass. Only a large model's exchanges take time.
+        with footprint.counting(is_wanted=is_last and len(position.values) >= LARGE) as operations:
+            rest = _gradient(network, network.minibatch(batches[0]), position, reference.buffers, gradient)
         row_seconds = (time.perf_counter() - began) / batch_size
         reproducible &= _digests(network, gradient, rest) == reference.result
     if definition.optimizer and not getattr(definition.optimizer, "builds_scheduler", False):
@@ -149,6 +153,7 @@ def run(
         "deviceMemory": None,
         "nondeterministic": None,
         "rowSeconds": row_seconds,
+        "stepOperations": operations(),
         "predicts": definition.predict is not None,
         "reproducible": reproducible,
         "unsaved": state.differing(unsaved, state.unsaved(module)),

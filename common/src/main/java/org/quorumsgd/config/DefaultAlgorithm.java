@@ -59,8 +59,7 @@ record DefaultAlgorithm(int tableGroup, @Nullable LongRounds deep, boolean finds
                 && stated.getOrDefault(Keys.OPTIMISER_NAME, OptimiserName.PYTHON) == OptimiserName.PYTHON
                 && !stated.containsKey(Keys.COUPLING_GAIN)
                 && !LongRounds.statesOuterStep(stated)
-                && value(stated, Keys.EXCHANGE_TOP_K) == 1
-                && value(stated, Keys.EXCHANGE_DELAY) == 0;
+                && value(stated, Keys.EXCHANGE_TOP_K) == 1;
     }
 
     boolean suitsFineTuning(Map<Key<?>, Object> stated) {

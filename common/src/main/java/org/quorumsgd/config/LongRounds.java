@@ -18,7 +18,6 @@ import java.util.OptionalDouble;
  * @param hasBatchNorm whether the model has running statistics, which would not suit a moving average of its parameters
  * @param hasAdaptiveOptimiser whether the model's own optimiser, if it has one, takes steps whose length does not follow the gradient's
  * @param suitsDelay whether the model is large enough for its exchanges to take time, and of a kind that hardly suffers from a delay
- * @param parameters the trained ones of a PyTorch model; 0 for a preset
  * @param shedsMomentum whether it has an optimiser of its own that can step without momentum
  */
 public record LongRounds(
@@ -26,7 +25,7 @@ public record LongRounds(
         boolean hasBatchNorm,
         boolean hasAdaptiveOptimiser,
         boolean suitsDelay,
-        long parameters,
+        RoundCosts costs,
         boolean shedsMomentum) {
     /** From so many trained parameters on, a model is large: its vectors are kept in workers and files. */
     public static final int LARGE = 1_000_000;
@@ -40,8 +39,8 @@ public record LongRounds(
     /** A steered run has at least so many rounds, or one for each step. */
     private static final int FEWEST_STEERED_ROUNDS = 35;
 
-    /** An exchange of so many parameters takes seconds, so even a short run takes two steps in a round. Its loss ends a few percent higher. */
-    private static final long SLOW_TO_EXCHANGE = 50_000_000;
+    /** Costly exchanges lengthen the rounds of a short run to so many steps. Its loss ends a few percent higher. */
+    private static final int SHORTEST_IF_COSTLY = 2;
 
     /** SGD has no outer momentum to keep going, and drifts further at the high rates that it is run with. */
     private static final int FEWEST_ROUNDS_OF_SGD = 70;
@@ -49,7 +48,7 @@ public record LongRounds(
     /** Where the quorum variable has all the momentum, each round is one step of the real optimiser. */
     private static final int ROUNDS_WITH_MOMENTUM = 80;
 
-    /** Such rounds still have so many steps, unless the run would have fewer than a quarter of them. */
+    /** Such rounds still have so many steps, or up to {@link #SHORTEST} if exchanges are costly, unless the run would have fewer than a quarter of them. */
     private static final int SHORTEST_WITH_MOMENTUM = 5;
 
     /** A single agent exchanges nothing, and its rounds only report on it. */
@@ -67,12 +66,12 @@ public record LongRounds(
 
     /** Makes the coupling of a preset, which has no optimiser of its own. */
     public LongRounds(long examples, boolean hasBatchNorm) {
-        this(examples, hasBatchNorm, true, false, 0, false);
+        this(examples, hasBatchNorm, true, false, RoundCosts.NONE, false);
     }
 
     /** Returns whether the model's vectors are kept off the heap. */
     boolean isLarge() {
-        return parameters >= LARGE;
+        return costs.parameters() >= LARGE;
     }
 
     /** Returns whether a key says how agents are coupled, or counts in rounds that must then keep their length. */
@@ -179,10 +178,7 @@ public record LongRounds(
                 && value(given, Keys.ALGORITHM).runsWithoutClock()) {
             given.putIfAbsent(Keys.PROBE_EVERY_EPOCHS, 0.0);
         }
-        if (suitsDelay
-                && isAdaptive(stated)
-                && allowsDelay(given)
-                && !RuleTraits.of(given).takesMomentum()) {
+        if (suitsDelay && isAdaptive(stated) && allowsDelay(given)) {
             given.putIfAbsent(Keys.EXCHANGE_DELAY, DELAY);
         }
         return given;
@@ -190,6 +186,7 @@ public record LongRounds(
 
     private static boolean allowsDelay(Map<Key<?>, Object> given) {
         return RuleTraits.of(given).beginsAtQuorum()
+                && (!given.containsKey(Keys.COUPLING_PERIOD) || DELAY * value(given, Keys.COUPLING_PERIOD) >= 1)
                 && value(given, Keys.AGENTS) > 1
                 && value(given, Keys.CLOCK) == ClockName.NONE
                 && value(given, Keys.COUPLING_EVERY_ROUNDS) == 1
@@ -212,12 +209,12 @@ public record LongRounds(
         double longest = isSteered && agents > 1
                 ? steps / (isAdaptive(stated) ? FEWEST_STEERED_ROUNDS : FEWEST_ROUNDS_OF_SGD)
                 : steps * SHORTEST / FEWEST_STEPS;
-        if (parameters >= SLOW_TO_EXCHANGE && agents > 1) {
-            longest = Math.max(longest, 2);
-        }
+        double worthwhile = agents > 1 ? costs.worthwhilePeriod(steps, agents) : 0;
+        longest = Math.max(longest, Math.min(SHORTEST_IF_COSTLY, worthwhile));
         if (algorithm.takesMomentum()) {
             double share = steps / ROUNDS_WITH_MOMENTUM;
-            longest = Math.max(share, Math.min(SHORTEST_WITH_MOMENTUM, 4 * share));
+            longest = Math.max(
+                    share, Math.min(Math.max(SHORTEST_WITH_MOMENTUM, Math.min(SHORTEST, worthwhile)), 4 * share));
             isSteered = true;
         }
         if (agents == 1

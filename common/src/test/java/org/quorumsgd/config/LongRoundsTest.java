@@ -113,22 +113,40 @@ final class LongRoundsTest {
         assertThat(load(PYTHON)
                         .stated()
                         .forNetwork(
-                                new LongRounds(50_000, false, true, false, LongRounds.LARGE, false),
+                                new LongRounds(
+                                        50_000, false, true, false, new RoundCosts(LongRounds.LARGE, 0, false), false),
                                 OptionalDouble.empty())
                         .value(Keys.ALGORITHM))
                 .isEqualTo(Algorithm.DILOCO);
     }
 
     @ParameterizedTest
-    @CsvSource({"23000000, 100, 1", "109000000, 100, 2", "109000000, 1000, 6"})
-    void aShortRunTakesTwoStepsInARoundIfAnExchangeIsSlow(long parameters, long examples, int period) {
-        LongRounds model = new LongRounds(examples, false, true, false, parameters, false);
+    @CsvSource({
+        "cheap exchanges, spectral, 100000, 0, false, 400, 5",
+        "quick steps, spectral, 23000000, 1e9, false, 400, 20",
+        "slow steps, spectral, 23000000, 1e11, false, 400, 5",
+        "the same on a GPU, spectral, 23000000, 1e11, true, 400, 20",
+        "twenty rounds remain, spectral, 109000000, 1e10, false, 200, 10",
+        "a long run has long rounds anyway, spectral, 109000000, 1e10, true, 10000, 100",
+        "a short run with cheap exchanges, diloco, 1000000, 1e9, false, 20, 1",
+        "a short run with costly ones, diloco, 109000000, 1e10, false, 20, 2",
+        "a longer one, diloco, 109000000, 1e10, false, 200, 6"
+    })
+    void roundsLengthenWhileAnExchangeCostsMoreThanTheSteps(
+            String name,
+            String algorithm,
+            long parameters,
+            double operations,
+            boolean usesGpu,
+            long steps,
+            int period) {
+        RoundCosts costs = new RoundCosts(parameters, operations, usesGpu);
 
-        assertThat(load(PYTHON)
-                        .stated()
-                        .forNetwork(model, OptionalDouble.empty())
-                        .value(Keys.COUPLING_PERIOD))
-                .isEqualTo(period);
+        Configuration configuration = load(PYTHON + "algorithm = " + algorithm)
+                .stated()
+                .forNetwork(new LongRounds(5 * steps, false, true, false, costs, true), OptionalDouble.of(0.01));
+
+        assertThat(configuration.value(Keys.COUPLING_PERIOD)).as(name).isEqualTo(period);
     }
 
     @Test
@@ -138,7 +156,9 @@ final class LongRoundsTest {
                 .isZero();
         assertThat(load(PYTHON + "algorithm = diloco")
                         .stated()
-                        .forNetwork(new LongRounds(50_000, false, false, false, 0, false), OptionalDouble.of(0.1))
+                        .forNetwork(
+                                new LongRounds(50_000, false, false, false, RoundCosts.NONE, false),
+                                OptionalDouble.of(0.1))
                         .value(Keys.OUTER_MOMENTUM))
                 .isZero();
     }
@@ -183,7 +203,8 @@ final class LongRoundsTest {
         return load(PYTHON + "agents = 32, " + text)
                 .stated()
                 .forNetwork(
-                        new LongRounds(examples, false, true, true, LongRounds.LARGE, true), OptionalDouble.of(0.01));
+                        new LongRounds(examples, false, true, true, new RoundCosts(LongRounds.LARGE, 0, false), true),
+                        OptionalDouble.of(0.01));
     }
 
     @ParameterizedTest
@@ -194,7 +215,7 @@ final class LongRoundsTest {
         assertThat(configuration.value(Keys.ALGORITHM)).isEqualTo(Algorithm.SPECTRAL);
         assertThat(configuration.value(Keys.COUPLING_PERIOD)).isEqualTo(period);
         assertThat(configuration.value(Keys.COUPLING_PERIOD_RULE)).isEqualTo(PeriodRule.STEERED_FIXED);
-        assertThat(configuration.value(Keys.EXCHANGE_DELAY)).isZero();
+        assertThat(configuration.value(Keys.EXCHANGE_DELAY)).isEqualTo(period < 4 ? 0 : 0.25);
         assertThat(configuration.choices()).anyMatch(choice -> choice.reason().contains("without its momentum"));
     }
 
@@ -205,10 +226,14 @@ final class LongRoundsTest {
                 "algorithm = diloco",
                 "outer.momentum = 0.5",
                 "optimiser.name = adamw",
-                "exchange.delay = 0.25",
                 "exchange.top-k = 0.1"
             })
     void otherRunsKeepTheirAlgorithm(String stated) {
         assertThat(ofMany(stated, 16000).value(Keys.ALGORITHM)).isEqualTo(Algorithm.DILOCO);
+    }
+
+    @Test
+    void aStatedDelayKeepsTheFilter() {
+        assertThat(ofMany("exchange.delay = 0.4", 16000).value(Keys.ALGORITHM)).isEqualTo(Algorithm.SPECTRAL);
     }
 }

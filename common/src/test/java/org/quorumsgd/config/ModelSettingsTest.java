@@ -67,7 +67,7 @@ final class ModelSettingsTest {
     private static Algorithm fineTuned(Configuration given, long parameters) {
         return given.stated()
                 .forNetwork(
-                        new LongRounds(6400, false, true, false, LongRounds.LARGE, false),
+                        new LongRounds(6400, false, true, false, new RoundCosts(LongRounds.LARGE, 0, false), false),
                         OptionalDouble.of(5e-5),
                         new ModelSettings(Map.of(), Map.of(), parameters))
                 .value(Keys.ALGORITHM);

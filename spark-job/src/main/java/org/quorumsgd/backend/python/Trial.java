@@ -56,6 +56,7 @@ public record Trial(
      * @param deviceMemory null unless it computes on a GPU
      * @param nondeterministic an operator of the model that has no deterministic form there, or null
      * @param rowSeconds the time of a gradient for each row of the minibatch
+     * @param stepOperations see {@link org.quorumsgd.config.RoundCosts}; null for a small model, and if they cannot be counted
      * @param reproducible whether the same minibatch gave the same results twice
      * @param unsaved the plain attributes and other things that the trial has changed, but that no run saves
      * @param schedulerInterval {@code step} or {@code epoch} if the model has a scheduler
@@ -79,6 +80,7 @@ public record Trial(
             @Nullable DeviceMemory deviceMemory,
             @Nullable String nondeterministic,
             double rowSeconds,
+            @Nullable Double stepOperations,
             boolean predicts,
             boolean reproducible,
             List<String> unsaved,

@@ -32,6 +32,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Quirk;
+import org.quorumsgd.config.RoundCosts;
 import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.arrow.ArrowPartitions;
 import org.quorumsgd.data.arrow.ArrowTable;
@@ -121,7 +122,11 @@ record PythonWorkload(
                                             .anyMatch(buffer -> buffer.name().endsWith("running_var")),
                                     trial.findings().traits().adaptive(),
                                     suitsDelay(trial.findings()),
-                                    trial.size().parameters(),
+                                    new RoundCosts(
+                                            trial.size().parameters(),
+                                            Objects.requireNonNullElse(
+                                                    trial.findings().stepOperations(), Double.POSITIVE_INFINITY),
+                                            !trial.findings().device().equals("cpu")),
                                     trial.findings().traits().momentumGain() != null),
                             trial.findings().optimiser() == null
                                     ? OptionalDouble.empty()

@@ -1,0 +1,35 @@
+package org.quorumsgd.config;
+
+/**
+ * Estimates the times of a step and of an exchange from counts, so that no clock decides a result. The constants are those of one
+ * core of a server, and of a GPU that is 200 times as fast.
+ *
+ * @param parameters the trained ones
+ * @param stepOperations the floating-point operations in the matrix products of a gradient; infinite if unknown, which lengthens no round
+ */
+public record RoundCosts(long parameters, double stepOperations, boolean usesGpu) {
+    /** Those of a model whose exchanges never matter. */
+    public static final RoundCosts NONE = new RoundCosts(0, 0, false);
+
+    private static final double OPERATIONS_PER_SECOND = 5e10;
+    private static final double GPU_FACTOR = 200;
+
+    /** Seconds for each parameter. The agents share the filter's. */
+    private static final double STEP = 8e-9;
+
+    private static final double EXCHANGE = 4e-8;
+    private static final double FILTER = 6e-8;
+
+    /** What any fit spends outside of its rounds. */
+    private static final double OTHER_SECONDS = 20;
+
+    /** The exchanges may add this share to the time of the fit. */
+    private static final double SHARE = 0.25;
+
+    /** Returns the steps that a round needs to be worth its exchange. */
+    double worthwhilePeriod(double steps, int agents) {
+        double step = (stepOperations / OPERATIONS_PER_SECOND + STEP * parameters) / (usesGpu ? GPU_FACTOR : 1);
+        double exchange = parameters * (EXCHANGE + FILTER / agents);
+        return steps * exchange / (SHARE * (OTHER_SECONDS + steps * step));
+    }
+}

@@ -61,6 +61,9 @@ def report(results: pd.DataFrame, references: pd.DataFrame) -> pd.DataFrame:
         period=("period", _geometric_mean),
     )
     print("\nGeometric means, and the worst ratio:", summary.round(3).to_string(), sep="\n")
+    whole = table[(table.share == 1) & table.useful.notna()]
+    by_advice = (whole.test / whole.alone).groupby((whole.agents <= whole.useful).rename("at most useful_agents"))
+    print("\nOver one device:", by_advice.agg(["count", _geometric_mean, "max"]).round(3).to_string(), sep="\n")
     return table
 
 

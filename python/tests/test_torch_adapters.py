@@ -64,7 +64,7 @@ def test_the_example_fine_tunes_a_model_that_goes_back_with_save_pretrained(
     assert len(EXAMPLE.read_text().splitlines()) <= 25
     assert float(re.findall(r"\|\s*(\d\.\d+)\|", capsys.readouterr().out)[0]) > 0.8
     assert "validation_error" in trained.metrics
-    assert trained.summary["algorithm"] == "qsgd"
+    assert trained.summary["algorithm"] == "spectral"
     loaded = transformers.AutoModelForSequenceClassification.from_pretrained(tmp_path / "tuned")
     torch.testing.assert_close(loaded.state_dict(), trained.module().state_dict(), rtol=0, atol=0)
 
@@ -193,9 +193,9 @@ def test_a_lightning_module_trains_with_its_scheduler_and_logs(spark, by_value):
     history = trained.history
     assert history.validation_accuracy.max() == pytest.approx(1 - trained.metrics["validation_error"])
     assert history.validation_accuracy.max() > 0.9
-    assert history.learning_rate.iloc[0] == pytest.approx(0.1 / 25)
+    assert (history.learning_rate / history.rate_factor).iloc[0] == pytest.approx(0.1 / 25)
     assert (history.learning_rate / history.rate_factor).max() == pytest.approx(0.1, rel=0.05)
-    assert history.train_step.iloc[0] == 0.5
+    assert history.train_step.iloc[0] == (history.local_steps.iloc[0] - 1) / 2
     evaluated = history.dropna(subset="validation_epoch")
     last_step_begins = evaluated.epoch * (1 - 1 / evaluated.step)
     assert evaluated.validation_epoch.tolist() == last_step_begins.astype(int).tolist()

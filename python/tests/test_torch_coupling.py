@@ -67,7 +67,7 @@ class HiddenWeights(torch.optim.SGD):
         self.own = [parameter.clone() for parameter in parameters]
 
 
-@pytest.mark.parametrize("algorithm", [None, pytest.param("diloco", marks=pytest.mark.long)])
+@pytest.mark.parametrize("algorithm", [None, "qsgd", pytest.param("diloco", marks=pytest.mark.long)])
 def test_master_weights_follow_the_exchanges_and_a_scheduler_of_the_asked_steps_fits(spark, algorithm):
     steps = math.ceil(3 * 1617 / 64)
     settings = {"model": perceptron, "loss": cross_entropy, "agents": 2, "epochs": 3, "algorithm": algorithm}
@@ -78,7 +78,7 @@ def test_master_weights_follow_the_exchanges_and_a_scheduler_of_the_asked_steps_
     assert plain.history.local_steps.sum() == steps
     assert all(map(torch.equal, plain.module().parameters(), master.module().parameters()))
     assert not master.warnings
-    assert algorithm or plain.history.rate_factor.max() == pytest.approx(math.sqrt(2))
+    assert algorithm != "qsgd" or plain.history.rate_factor.max() == pytest.approx(math.sqrt(2))
 
 
 def test_a_fit_without_an_optimiser_is_the_fit_with_pytorchs_adamw(spark):
@@ -173,20 +173,22 @@ def test_bounds_and_buffers_hold_at_every_step(spark):
     assert trained.module().seen[0] == math.ceil(10 * 1617 / 64)
 
 
-@pytest.mark.long
-def test_an_optimiser_that_decays_its_own_rate_gets_the_factor_once(spark):
+@pytest.mark.parametrize("algorithm", [None, pytest.param("qsgd", marks=pytest.mark.long)])
+def test_an_optimiser_that_decays_its_own_rate_gets_the_factor_once(spark, algorithm):
     def optimizer(module):
         def decay(*_):
-            assert made.param_groups[0]["lr"] < 0.015
+            assert 0.002 < made.param_groups[0]["lr"] < 0.015
             made.param_groups[0]["lr"] *= 0.999
 
         made = adam(module)
         made.register_step_post_hook(decay)
         return made
 
-    trained, _ = fit(spark, DIGITS, model=perceptron, loss=cross_entropy, optimizer=optimizer, agents=2, epochs=3)
+    settings = {"model": perceptron, "loss": cross_entropy, "optimizer": optimizer, "algorithm": algorithm}
 
-    assert trained.history.rate_factor.max() > 1.4
+    trained, _ = fit(spark, DIGITS, **settings, agents=2, epochs=3)
+
+    assert trained.history.rate_factor.max() > 1.4 if algorithm else trained.history.rate_factor.min() <= 0.5
 
 
 @pytest.mark.long
@@ -203,7 +205,7 @@ def test_an_autoencoder_does_not_collapse(spark):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("algorithm", [None, "spectral"])
+@pytest.mark.parametrize("algorithm", [None, "qsgd"])
 def test_a_one_cycle_recipe_learns(spark, algorithm):
     trained, held = fit(
         spark,

@@ -63,7 +63,7 @@ def assert_rates_of_pytorch(fitted, values, options):
         if number in values:
             scheduler.step(values[number])
     assert len(set(expected)) > 3
-    assert list(rounds.learning_rate) == pytest.approx(expected, rel=1e-6)
+    assert list(rounds.learning_rate / rounds.rate_factor.fillna(1)) == pytest.approx(expected, rel=1e-6)
 
 
 def test_the_rates_are_those_of_pytorch_also_when_sharded_resumed_and_rarely_evaluated(rows, tmp_path):

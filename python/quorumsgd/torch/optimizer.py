@@ -193,7 +193,7 @@ class Stepper:
         for group, each in rated:
             if group["lr"] == each * scale:
                 group["lr"] = each
-            elif scale > 1:
+            elif scale:
                 group["lr"] /= scale
         self._advance(self._steps + 1)
 

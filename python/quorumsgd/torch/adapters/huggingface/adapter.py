@@ -232,8 +232,7 @@ class HuggingFaceAdapter(Adapter):
 
     def settings(self, module: nn.Module) -> dict[str, Any]:
         _require_versions()
-        trained = sum(each.numel() for each in module.parameters() if each.requires_grad)
-        return {**self._args.settings(), "fineTuned": trained}
+        return self._args.settings()
 
     def prepare(self, rows: Rows) -> dict[str, Any]:
         return self._task.batch(rows)

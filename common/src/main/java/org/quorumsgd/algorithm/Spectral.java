@@ -1,5 +1,6 @@
 package org.quorumsgd.algorithm;
 
+import java.util.Arrays;
 import java.util.List;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
@@ -123,11 +124,27 @@ final class Spectral extends SynchronousRule {
             int columns = (tensor.end() - tensor.begin()) / tensor.shape().get(0);
             int cutOff = Math.floorMod(
                     tensor.begin() - slice.begin() - from, columns); // the rest of a row of the slice before
+            float[] plain = Arrays.copyOfRange(next, from, to);
             Flattening.apply(next, from + cutOff, (to - from - cutOff) / columns, columns);
+            keepWhereAgentsAgree(slice.agents(), plain, next, from);
         }
         for (int i = from; i < to; i++) {
             next[i] = quorum[i] + stretch * next[i];
             velocity[i] *= kept;
+        }
+    }
+
+    /** A weight that all agents move alike has had no gradient, but only a decay. It may be masked, and must not get its neighbours' moves. */
+    private static void keepWhereAgentsAgree(List<Vector> agents, float[] plain, float[] flattened, int from) {
+        float[][] values = agents.stream().map(Vector::hostValues).toArray(float[][]::new);
+        for (int i = from; i < from + plain.length && values.length > 1; i++) {
+            int agreeing = 1;
+            while (agreeing < values.length && values[agreeing][i] == values[0][i]) {
+                agreeing++;
+            }
+            if (agreeing == values.length) {
+                flattened[i] = plain[i - from];
+            }
         }
     }
 

@@ -57,12 +57,8 @@ final class AutomaticSettings {
      * @param stated the user's values, and those that a Python model has set beside them
      */
     static Configuration coupled(
-            StatedSettings settings,
-            Map<Key<?>, Object> stated,
-            LongRounds rounds,
-            OptionalDouble ownRate,
-            long fineTuned) {
-        DefaultAlgorithm facts = new DefaultAlgorithm(0, rounds, rounds.findsRate(stated, ownRate), fineTuned);
+            StatedSettings settings, Map<Key<?>, Object> stated, LongRounds rounds, OptionalDouble ownRate) {
+        DefaultAlgorithm facts = new DefaultAlgorithm(0, rounds, rounds.findsRate(stated, ownRate));
         Map<Key<?>, Object> coupled = rounds.choose(stated, facts);
         boolean isPython = PythonSettings.applies(stated);
         Map<Key<?>, Object> given = isPython ? PythonSettings.choose(coupled, ownRate) : new HashMap<>(coupled);
@@ -81,10 +77,8 @@ final class AutomaticSettings {
                 settings,
                 stated,
                 given,
-                key -> key.equals(Keys.ALGORITHM) && coupled.containsKey(key) && facts.suitsFineTuning(stated)
-                        ? "It fine-tunes more accurately than diloco, which suits slow links and needs less memory."
-                        : coupled.containsKey(key)
-                                ? rounds.reason(key, given)
-                                : isPython ? PythonSettings.REASON : "The agents keep their optimiser.");
+                key -> coupled.containsKey(key)
+                        ? rounds.reason(key, given)
+                        : isPython ? PythonSettings.REASON : "The agents keep their optimiser.");
     }
 }

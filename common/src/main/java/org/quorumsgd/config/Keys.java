@@ -50,7 +50,7 @@ public final class Keys {
                     "Number of groups, a divisor of agents. Agent i is coupled only within group i mod groups, and the delivered model averages the groups' predictions.");
     public static final Key<Algorithm> ALGORITHM = key("algorithm", ValueType.algorithm(), Algorithm.QSGD)
             .text(
-                    "How agents are coupled. They are pulled towards their mean (qsgd), a filtered mean (easgd) or the better agents (sd-qsgd), or are not coupled (none). local-sgd, lookahead, slowmo, bmuf and diloco use an outer optimiser, and spectral a nonlinear filter for many agents. The others are asynchronous; see docs/algorithms.md. A class is your own rule, whose options are in the section rule; see docs/rules.md.");
+                    "How agents are coupled. They are pulled towards their mean (qsgd), a filtered mean (easgd) or the better agents (sd-qsgd), or are not coupled (none). local-sgd, lookahead, slowmo, bmuf and diloco use an outer optimiser, and spectral a nonlinear filter. The others are asynchronous; see docs/algorithms.md. A class is your own rule, whose options are in the section rule; see docs/rules.md.");
 
     /** Holds the name that stands for {@link Algorithm#CUSTOM}. It is written as the value of {@link #ALGORITHM}, and so is not declared. */
     static final Key<String> RULE_CLASS = new Key<>("class of the rule", path(), "");

@@ -48,7 +48,7 @@ public record LongRounds(
     /** Where the quorum variable has all the momentum, each round is one step of the real optimiser. */
     private static final int ROUNDS_WITH_MOMENTUM = 80;
 
-    /** Such rounds still have so many steps, or up to {@link #SHORTEST} if exchanges are costly, unless the run would have fewer than a quarter of them. */
+    /** Such rounds still have so many steps or an epoch, or up to {@link #SHORTEST} if exchanges are costly, unless the run would have fewer than a quarter of them. */
     private static final int SHORTEST_WITH_MOMENTUM = 5;
 
     /** A single agent exchanges nothing, and its rounds only report on it. */
@@ -103,7 +103,7 @@ public record LongRounds(
 
     private static String ownReason(Key<?> key, Map<Key<?>, Object> given) {
         if (key.equals(Keys.ALGORITHM) && RuleTraits.of(given).takesMomentum()) {
-            return "It suits eight agents and more.";
+            return "It reaches the lowest loss with rare exchanges.";
         }
         if (key.equals(Keys.COUPLING_PERIOD_RULE) && RuleTraits.of(given).takesMomentum()) {
             return "Your optimiser steps without its momentum (or beta1), and at a multiple of its learning rate that the spread steers.";
@@ -213,8 +213,8 @@ public record LongRounds(
         longest = Math.max(longest, Math.min(SHORTEST_IF_COSTLY, worthwhile));
         if (algorithm.takesMomentum()) {
             double share = steps / ROUNDS_WITH_MOMENTUM;
-            longest = Math.max(
-                    share, Math.min(Math.max(SHORTEST_WITH_MOMENTUM, Math.min(SHORTEST, worthwhile)), 4 * share));
+            double least = Math.max(Math.min(SHORTEST_WITH_MOMENTUM, ofEpoch), Math.min(SHORTEST, worthwhile));
+            longest = Math.max(share, Math.min(least, 4 * share));
             isSteered = true;
         }
         if (agents == 1

@@ -4,19 +4,14 @@ import com.typesafe.config.ConfigValueFactory;
 import java.io.Serializable;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that a Python model brings along, such as those of Hugging Face's Trainer. They apply to the keys that the user leaves open.
  *
  * @param values by the names of their keys
  * @param steps further keys, which count in epochs, with their values in steps
- * @param fineTuned the trained parameters of a pretrained model, or null
  */
-public record ModelSettings(
-        Map<String, Object> values,
-        Map<String, Double> steps,
-        @Nullable Long fineTuned) implements Serializable {
+public record ModelSettings(Map<String, Object> values, Map<String, Double> steps) implements Serializable {
 
     static final String REASON = "As in the model's own trainer.";
     /**

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.Set;
 
@@ -107,7 +106,7 @@ public final class StatedSettings {
      */
     public Configuration forNetwork(LongRounds rounds, OptionalDouble ownRate) {
         return leavesChoices() && values.get(Keys.MODEL_PRESET) != ModelPreset.TABLE
-                ? checked(AutomaticSettings.coupled(this, values, rounds, ownRate, 0))
+                ? checked(AutomaticSettings.coupled(this, values, rounds, ownRate))
                 : beforeData();
     }
 
@@ -117,8 +116,7 @@ public final class StatedSettings {
             return beforeData();
         }
         Map<Key<?>, Object> given = settings.beside(values, rounds.examples());
-        Configuration coupled = AutomaticSettings.coupled(
-                this, given, rounds, ownRate, Objects.requireNonNullElse(settings.fineTuned(), 0L));
+        Configuration coupled = AutomaticSettings.coupled(this, given, rounds, ownRate);
         Map<Key<?>, String> reasons = new LinkedHashMap<>();
         Keys.all().stream()
                 .filter(key -> given.containsKey(key) && !has(key))

@@ -141,7 +141,7 @@ final class TableSettings {
         if (own) {
             return;
         }
-        choose(Keys.ALGORITHM, new DefaultAlgorithm(groupSize(), null, false, 0).choose(values));
+        choose(Keys.ALGORITHM, new DefaultAlgorithm(groupSize(), null, false).choose(values));
         if (groupSize() > 2) {
             if (OWN_ROUNDS.stream().noneMatch(values::containsKey)) {
                 choose(Keys.COUPLING_PERIOD_RULE, PeriodRule.SPREAD);

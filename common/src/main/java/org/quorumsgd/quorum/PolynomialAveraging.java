@@ -15,6 +15,9 @@ public record PolynomialAveraging(int order) implements Averaging {
     /** It spans enough rare events to settle their rate, and little of the progress. */
     public static final Averaging RECENT = new PolynomialAveraging(10);
 
+    /** For parameters that wander quickly. A longer average of them would shrink the outputs, and so overstate rare events. */
+    public static final Averaging LATEST = new PolynomialAveraging(20);
+
     @Override
     public Vector next(Vector average, Vector value, long averaged) {
         Vector next = average.copy();

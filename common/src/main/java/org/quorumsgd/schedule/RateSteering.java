@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import org.quorumsgd.rule.Round;
 
 /**
- * Steers a factor on the agents' learning rate, so that their spread would be a tenth of the centre's norm at the peak of the schedule. It thus
+ * Steers a factor on the agents' learning rate, so that their spread would be a tenth to a fifth of the centre's norm at the peak of the schedule. It thus
  * raises a rate that was tuned for one device, and lowers one that was tuned for the whole batch.
  *
  * <p>The factor begins at 0.5 and stays at least 0.05. For {@code spectral} it is at most sqrt(p / 2), which SGD's
@@ -20,6 +20,12 @@ import org.quorumsgd.rule.Round;
 public record RateSteering(Steering byLoss, double peakRate, double largestFactor, boolean isFragile)
         implements RoundRule {
     private static final double WIDE = 0.1;
+
+    /** Between these numbers of agents the spread may double, because their mean removes more of it. */
+    private static final double SOME = 8;
+
+    private static final double MANY = 32;
+
     private static final double FIRST_FACTOR = 0.5;
     private static final double LEAST_FACTOR = 0.05;
     private static final double FASTEST_GROWTH = 2;
@@ -56,7 +62,9 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
 
     @Override
     public Pace afterExchange(Pace pace, int steps, double spread, double centreNorm, double rate) {
-        double room = (isFragile ? WIDE_IF_FRAGILE : WIDE) * rate / peakRate * centreNorm / Math.sqrt(spread);
+        double wide =
+                isFragile ? WIDE_IF_FRAGILE : WIDE * Math.sqrt(Math.max(1, Math.min(MANY, byLoss.agents()) / SOME));
+        double room = wide * rate / peakRate * centreNorm / Math.sqrt(spread);
         boolean isCareful = isFragile && pace.step() >= (long) FIRST_ROUNDS * steps;
         double change = room > 0 ? Math.min(isCareful ? GROWTH_IF_FRAGILE : FASTEST_GROWTH, Math.sqrt(room)) : 1;
         return with(pace, Steering.State.of(pace), change * factor(pace)).after(steps, spread);

@@ -80,6 +80,16 @@ final class SpectralTest {
     }
 
     @Test
+    void aMaskedWeightThatDecaysGetsNothingOfItsNeighbours() {
+        List<Tensor> matrix = List.of(new Tensor("weight", List.of(2, 2), 0, 4, false));
+
+        QuorumState next = next(matrix, 0, new float[] {1, -1e-4f, 2, 3}, new float[] {1.01f, -1e-4f, 2.01f, 3.01f});
+
+        assertThat(next.quorum().hostValues()[1]).isCloseTo(-1.6e-4f, within(1e-6f));
+        assertThat(next.quorum().hostValues()[0]).isGreaterThan(1.5f * 1.6f);
+    }
+
+    @Test
     void aMoveIsStretchedToTheLengthOfAnAgentsOwnButAnEmbeddingIsNot() {
         List<Tensor> tensors = List.of(
                 new Tensor("agreed", List.of(2), 0, 2, false),

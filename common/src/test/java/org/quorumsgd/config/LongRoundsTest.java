@@ -108,16 +108,16 @@ final class LongRoundsTest {
                 .isEqualTo(period);
     }
 
-    @Test
-    void aLargeModelKeepsItsLongRounds() {
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 1_000_000, 300_000_000})
+    void twoAgentsGetTheFilterAtAnySize(long parameters) {
+        LongRounds model = new LongRounds(50_000, false, true, false, new RoundCosts(parameters, 0, false), true);
+
         assertThat(load(PYTHON)
                         .stated()
-                        .forNetwork(
-                                new LongRounds(
-                                        50_000, false, true, false, new RoundCosts(LongRounds.LARGE, 0, false), false),
-                                OptionalDouble.empty())
+                        .forNetwork(model, OptionalDouble.of(0.01))
                         .value(Keys.ALGORITHM))
-                .isEqualTo(Algorithm.DILOCO);
+                .isEqualTo(Algorithm.SPECTRAL);
     }
 
     @ParameterizedTest
@@ -221,13 +221,7 @@ final class LongRoundsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "agents = 7",
-                "algorithm = diloco",
-                "outer.momentum = 0.5",
-                "optimiser.name = adamw",
-                "exchange.top-k = 0.1"
-            })
+            strings = {"algorithm = diloco", "outer.momentum = 0.5", "optimiser.name = adamw", "exchange.top-k = 0.1"})
     void otherRunsKeepTheirAlgorithm(String stated) {
         assertThat(ofMany(stated, 16000).value(Keys.ALGORITHM)).isEqualTo(Algorithm.DILOCO);
     }

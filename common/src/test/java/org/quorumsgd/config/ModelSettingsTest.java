@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class ModelSettingsTest {
     private static final ModelSettings TRAINER =
-            new ModelSettings(Map.of("batch-size", 8, "gradient.clip-norm", 1.0), Map.of("epochs", 100.0), null);
+            new ModelSettings(Map.of("batch-size", 8, "gradient.clip-norm", 1.0), Map.of("epochs", 100.0));
 
     private static Configuration given(String... stated) {
         return ConfigurationLoader.fromText("model.python = \"m.py:f\", data.path = rows.csv", "test", List.of(stated));
@@ -43,46 +43,15 @@ final class ModelSettingsTest {
     }
 
     @Test
-    void aPretrainedModelGetsQsgdOnlyOnSeveralAgentsWhoseCouplingIsOpen() {
-        assertThat(fineTuned(given(), 110_000_000)).isEqualTo(Algorithm.QSGD);
-        assertThat(fineTuned(given(), 200_000_001)).isEqualTo(Algorithm.DILOCO);
-        assertThat(fineTuned(given("agents=1"), 110_000_000)).isEqualTo(Algorithm.LOCAL_SGD);
-        for (String stated : List.of("coupling.period=50", "exchange.delay=0.25", "algorithm=diloco")) {
-            assertThat(fineTuned(given(stated), 110_000_000)).as(stated).isEqualTo(Algorithm.DILOCO);
-        }
-    }
-
-    @Test
-    void aKeyThatHasNothingToDoWithTheCouplingLeavesTheAlgorithm() {
-        for (String stated : List.of("deadline.action=wait", "quorum.reported=centre", "exchange.delay=0")) {
-            assertThat(fineTuned(given(stated), 110_000_000)).as(stated).isEqualTo(Algorithm.QSGD);
-        }
-    }
-
-    @Test
-    void neitherDoesTheWeightOfTheAverage() {
-        assertThat(fineTuned(given("quorum.average-weight=0.2"), 110_000_000)).isEqualTo(Algorithm.QSGD);
-    }
-
-    private static Algorithm fineTuned(Configuration given, long parameters) {
-        return given.stated()
-                .forNetwork(
-                        new LongRounds(6400, false, true, false, new RoundCosts(LongRounds.LARGE, 0, false), false),
-                        OptionalDouble.of(5e-5),
-                        new ModelSettings(Map.of(), Map.of(), parameters))
-                .value(Keys.ALGORITHM);
-    }
-
-    @Test
     void aResumedRunKeepsWhatItBeganWith() {
-        Configuration begun = chosen(given(), new ModelSettings(Map.of(), Map.of(), null));
+        Configuration begun = chosen(given(), new ModelSettings(Map.of(), Map.of()));
 
         assertThat(chosen(given().stated().resuming(begun, false), TRAINER)).isEqualTo(begun);
     }
 
     @Test
     void aValueThatItsKeyDoesNotAllowIsNamed() {
-        assertThatThrownBy(() -> chosen(given(), new ModelSettings(Map.of("batch-size", 0), Map.of(), null)))
+        assertThatThrownBy(() -> chosen(given(), new ModelSettings(Map.of("batch-size", 0), Map.of())))
                 .hasMessageContaining("Invalid batch-size of the model's trainer: 0 (expected a whole number >= 1");
     }
 }

@@ -147,7 +147,8 @@ final class Rules {
             case NONE -> new NoAveraging();
             case EXPONENTIAL -> new ExponentialAveraging(configuration.value(Keys.QUORUM_AVERAGE_WEIGHT));
             case POLYAK -> PolynomialAveraging.POLYAK;
-            case RECENT -> PolynomialAveraging.RECENT;
+            case RECENT ->
+                configuration.rule().takesMomentum() ? PolynomialAveraging.LATEST : PolynomialAveraging.RECENT;
         };
         double fromEpoch = configuration.value(Keys.QUORUM_AVERAGE_FROM_EPOCH);
         return new Reporting(

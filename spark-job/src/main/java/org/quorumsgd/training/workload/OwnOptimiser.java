@@ -37,7 +37,8 @@ public record OwnOptimiser(
             return NONE;
         }
         Trial.Findings findings = trial.findings();
-        boolean findsOwnRate = findings.learningRate() == 1; // as the trial also reports for one without a rate
+        // The trial also reports 1 for an optimiser without a rate.
+        boolean findsOwnRate = findings.traits().adaptive() && findings.learningRate() == 1;
         Double gain = scheduler.exists()
                 ? scheduler.momentumGain()
                 : findings.traits().momentumGain();

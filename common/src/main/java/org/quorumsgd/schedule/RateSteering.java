@@ -21,11 +21,11 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
         implements RoundRule {
     private static final double WIDE = 0.1;
 
-    /** Between these numbers of agents the spread may double, because their mean removes more of it. */
-    private static final double SOME = 8;
+    /** Many agents may spread further in long rounds, because their mean removes more of it. In short ones, that would understate rare events. */
+    private static final double MOST_WIDENING = 2;
 
-    private static final double MANY = 32;
-
+    private static final double FEW_AGENTS = 8;
+    private static final int SHORT_ROUND = 5;
     private static final double FIRST_FACTOR = 0.5;
     private static final double LEAST_FACTOR = 0.05;
     private static final double FASTEST_GROWTH = 2;
@@ -62,8 +62,8 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
 
     @Override
     public Pace afterExchange(Pace pace, int steps, double spread, double centreNorm, double rate) {
-        double wide =
-                isFragile ? WIDE_IF_FRAGILE : WIDE * Math.sqrt(Math.max(1, Math.min(MANY, byLoss.agents()) / SOME));
+        double widening = Math.min((double) steps / SHORT_ROUND, Math.sqrt(byLoss.agents() / FEW_AGENTS));
+        double wide = isFragile ? WIDE_IF_FRAGILE : WIDE * Math.max(1, Math.min(MOST_WIDENING, widening));
         double room = wide * rate / peakRate * centreNorm / Math.sqrt(spread);
         boolean isCareful = isFragile && pace.step() >= (long) FIRST_ROUNDS * steps;
         double change = room > 0 ? Math.min(isCareful ? GROWTH_IF_FRAGILE : FASTEST_GROWTH, Math.sqrt(room)) : 1;

@@ -45,6 +45,16 @@ final class RateSteeringTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"8, 20, 0.1", "32, 5, 0.1", "32, 10, 0.2", "64, 40, 0.2"})
+    void onlyManyAgentsInLongRoundsMaySpreadFurther(int agents, int steps, double distance) {
+        RateSteering steering = new RateSteering(new Steering(1000, steps, agents, 0), 0.01, 4, false);
+
+        Pace next = steering.afterExchange(Pace.START, steps, distance * distance, 1, 0.01);
+
+        assertThat(steering.decide(1, next).rateFactor()).isCloseTo(0.5, within(1e-9));
+    }
+
     @Test
     void theFactorOfSgdDoublesOnlyInTheFirstRounds() {
         RateSteering ofSgd = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, 100, true);

@@ -12,7 +12,7 @@ import org.quorumsgd.rule.Round;
  * momentum m raises by 1 / (1 - m), because the agents step without that momentum.
  *
  * <p>Without its momentum, SGD becomes unstable long before that limit, and the spread warns only when it has. Its factor therefore rises slowly
- * after the first rounds, and aims at a smaller spread.
+ * after the first rounds or beyond a safe value, and aims at a smaller spread.
  *
  * @param byLoss gives the lengths and the setbacks; its share of the momentum holds the share of the largest factor
  * @param isFragile whether the agents take such steps of SGD
@@ -33,6 +33,9 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
     private static final double WIDE_IF_FRAGILE = 0.05;
     private static final double GROWTH_IF_FRAGILE = 1.1;
     private static final int FIRST_ROUNDS = 4;
+
+    /** Twice this share of the largest factor, with the outer momentum, gives about the steps of the user's recipe. */
+    private static final double SAFE_SHARE = 0.15;
 
     /** In standard errors of the loss. It also divides the factor, which the exchange may then double. */
     private static final double SETBACK = 3;
@@ -65,7 +68,8 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
         double widening = Math.min((double) steps / SHORT_ROUND, Math.sqrt(byLoss.agents() / FEW_AGENTS));
         double wide = isFragile ? WIDE_IF_FRAGILE : WIDE * Math.max(1, Math.min(MOST_WIDENING, widening));
         double room = wide * rate / peakRate * centreNorm / Math.sqrt(spread);
-        boolean isCareful = isFragile && pace.step() >= (long) FIRST_ROUNDS * steps;
+        boolean isCareful =
+                isFragile && (pace.step() >= (long) FIRST_ROUNDS * steps || factor(pace) > SAFE_SHARE * largestFactor);
         double change = room > 0 ? Math.min(isCareful ? GROWTH_IF_FRAGILE : FASTEST_GROWTH, Math.sqrt(room)) : 1;
         return with(pace, Steering.State.of(pace), change * factor(pace)).after(steps, spread);
     }

@@ -55,15 +55,17 @@ final class RateSteeringTest {
         assertThat(steering.decide(1, next).rateFactor()).isCloseTo(0.5, within(1e-9));
     }
 
-    @Test
-    void theFactorOfSgdDoublesOnlyInTheFirstRounds() {
-        RateSteering ofSgd = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, 100, true);
+    @ParameterizedTest
+    @CsvSource({"100, 4", "10, 2"})
+    void theFactorOfSgdDoublesOnlyInTheFirstRoundsAndWhileItIsSafe(double largest, int doublings) {
+        RateSteering ofSgd = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, largest, true);
         Pace pace = Pace.START;
 
         for (int round = 0; round < 6; round++) {
             pace = ofSgd.afterExchange(pace, 5, 1e-12, 1, 0.01);
         }
 
-        assertThat(ofSgd.decide(6, pace).rateFactor()).isCloseTo(0.5 * 16 * 1.1 * 1.1, within(1e-9));
+        assertThat(ofSgd.decide(6, pace).rateFactor())
+                .isCloseTo(0.5 * Math.pow(2, doublings) * Math.pow(1.1, 6 - doublings), within(1e-9));
     }
 }

@@ -191,6 +191,20 @@ def test_an_optimiser_that_decays_its_own_rate_gets_the_factor_once(spark, algor
     assert trained.history.rate_factor.max() > 1.4 if algorithm else trained.history.rate_factor.min() <= 0.5
 
 
+def test_an_optimiser_without_a_rate_gets_no_factor(spark):
+    class Fixed(torch.optim.Optimizer):
+        @torch.no_grad()
+        def step(self):
+            for parameter in self.param_groups[0]["params"]:
+                parameter -= 0.1 * parameter.grad
+
+    settings = {"model": perceptron, "loss": cross_entropy, "optimizer": lambda module: Fixed(module.parameters(), {})}
+
+    trained, _ = fit(spark, DIGITS, **settings, algorithm="easgd", agents=2, epochs=5)
+
+    assert set(trained.history.rate_factor.dropna()) == {1}
+
+
 @pytest.mark.long
 def test_an_autoencoder_does_not_collapse(spark):
     def loss(module, rows):

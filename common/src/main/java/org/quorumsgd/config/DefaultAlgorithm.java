@@ -39,7 +39,8 @@ record DefaultAlgorithm(int tableGroup, @Nullable LongRounds deep, boolean finds
         boolean mayBeShort = stated.containsKey(Keys.COUPLING_PERIOD)
                 ? value(stated, Keys.COUPLING_PERIOD) < LongRounds.SHORTEST
                 : PythonSettings.applies(stated);
-        boolean isDelayed = deep.suitsDelay() || value(stated, Keys.EXCHANGE_DELAY) > 0;
+        boolean isDelayed =
+                stated.containsKey(Keys.EXCHANGE_DELAY) ? value(stated, Keys.EXCHANGE_DELAY) > 0 : deep.suitsDelay();
         return mayBeShort && !isDelayed && !findsRate ? Algorithm.QSGD : Algorithm.DILOCO;
     }
 

@@ -185,7 +185,7 @@ public final class Keys {
                     "Parameters that are evaluated and saved: the quorum variable, or the agents' mean (centre, the default with sd-qsgd).");
     public static final Key<AverageName> QUORUM_AVERAGE = choice("quorum.average", AverageName.NONE)
             .text(
-                    "Averages the reported parameters over all rounds (polyak), over about the last fifth of those so far (recent), or with a fixed weight (exponential). This affects the evaluated and saved model, but not training.");
+                    "Averages the reported parameters over all rounds (polyak), over the last tenth to fifth of those so far (recent), or with a fixed weight (exponential). This affects the evaluated and saved model, but not training.");
     public static final Key<Double> QUORUM_AVERAGE_WEIGHT = key("quorum.average-weight", numberFromTo(0, 1), 0.9)
             .text("Weight of the old value in the average; exponential only.")
             .onlyWith(QUORUM_AVERAGE, AverageName.EXPONENTIAL);

@@ -34,7 +34,7 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
     private static final double GROWTH_IF_FRAGILE = 1.1;
     private static final int FIRST_ROUNDS = 4;
 
-    /** Twice this share of the largest factor, with the outer momentum, gives about the steps of the user's recipe. */
+    /** Twice this share of the largest factor, with the outer momentum, gives two agents about the steps of the user's recipe. */
     private static final double SAFE_SHARE = 0.15;
 
     /** In standard errors of the loss. It also divides the factor, which the exchange may then double. */

@@ -227,6 +227,12 @@ final class LongRoundsTest {
     }
 
     @Test
+    void withoutTheFilterAndTheDelayTheyGetQsgd() {
+        assertThat(ofMany("exchange { top-k = 0.1, delay = 0 }", 16000).value(Keys.ALGORITHM))
+                .isEqualTo(Algorithm.QSGD);
+    }
+
+    @Test
     void aStatedDelayKeepsTheFilter() {
         assertThat(ofMany("exchange.delay = 0.4", 16000).value(Keys.ALGORITHM)).isEqualTo(Algorithm.SPECTRAL);
     }

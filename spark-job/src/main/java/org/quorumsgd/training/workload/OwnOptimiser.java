@@ -12,7 +12,7 @@ import org.quorumsgd.schedule.Schedule;
  * What the coupling has to know of a model's own optimiser and scheduler.
  *
  * @param hasAdaptiveRate whether it is adaptive, and has a rate that may be raised
- * @param findsOwnRate whether it finds its step length itself, which is assumed if its rate is 1 or missing
+ * @param findsOwnRate whether it finds its step length itself, which is assumed if its rate is 1 or missing, except for SGD
  * @param momentumGain the factor by which its momentum lengthens its steps
  * @param stateFloats the length of its state
  * @param rateFactor what the scheduler multiplies the learning rate by
@@ -37,8 +37,9 @@ public record OwnOptimiser(
             return NONE;
         }
         Trial.Findings findings = trial.findings();
+        boolean isSgd = !findings.traits().adaptive() && findings.traits().momentumGain() != null;
         // The trial also reports 1 for an optimiser without a rate.
-        boolean findsOwnRate = findings.traits().adaptive() && findings.learningRate() == 1;
+        boolean findsOwnRate = !isSgd && findings.learningRate() == 1;
         Double gain = scheduler.exists()
                 ? scheduler.momentumGain()
                 : findings.traits().momentumGain();

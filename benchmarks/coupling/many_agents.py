@@ -81,7 +81,10 @@ def plot(table: pd.DataFrame, file: Path) -> None:
         axes.set_xscale("log", base=2)
         axes.set_xticks(ticks := [1, *sorted(set(shown.agents))], map(str, ticks))
         axes.set_title(f"{name}{' (held out)' * (name in recipes.HELD_OUT)}", fontsize="medium")
+        axes.tick_params(labelbottom=True)
         axes.grid(alpha=0.3)
+    for unused in panels.flat[shown.family.nunique() :]:
+        unused.remove()
     figure.legend(*panels[0, 0].get_legend_handles_labels(), loc="outside upper center", ncols=2, frameon=False)
     figure.supxlabel("agents", fontsize="medium")
     figure.supylabel("test loss over that on one device", fontsize="medium")

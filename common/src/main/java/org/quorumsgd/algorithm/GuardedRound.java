@@ -49,6 +49,11 @@ final class GuardedRound implements Round {
     }
 
     @Override
+    public double remaining() {
+        return round.remaining();
+    }
+
+    @Override
     public double[] losses() {
         return round.losses();
     }

@@ -1,6 +1,5 @@
 package org.quorumsgd.algorithm;
 
-import java.util.Arrays;
 import java.util.List;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
@@ -32,7 +31,10 @@ import org.quorumsgd.vector.Vector;
  * agree, and at most sqrt(p) where they only see noise. The second hurries a tensor that keeps its direction, such as a new head. Embeddings whose rows are not diluted follow the centre.
  *
  * <p>A rare label gives one agent a long move, and must not be stretched more than the other rows are. So l^2 is the harmonic mean of |d^i|^2, and
- * the evenness e is its ratio to their plain mean. No move is longer than half of the tensor's norm, unless the agents' own moves are.
+ * the evenness e is its ratio to their plain mean. No move is longer than twice the tensor's norm, unless the agents' own moves are.
+ *
+ * <p>Uneven moves keep the filter swinging, and with it the rate of a rare event. So in the last min(1, 2 - 2 e) of the run, q' passes evenly over to the
+ * agents' mean q + d.
  *
  * <p>IsoLoCo flattens before the momentum, and this filter after it. A kernel counts as a matrix with a row for each
  * output, and the rows that lie in one slice are flattened together.
@@ -41,7 +43,8 @@ final class Spectral extends SynchronousRule {
     private static final long serialVersionUID = 1L;
     private static final float MOMENTUM = 0.6f;
     private static final double HURRY = 2;
-    private static final double LONGEST_SHARE = 0.5;
+    private static final double LONGEST_SHARE = 2;
+    private static final double SETTLING = 2;
 
     Spectral(RuleSettings settings) {
         super(settings);
@@ -86,12 +89,13 @@ final class Spectral extends SynchronousRule {
     public Update update(Round round) {
         List<Tensor> filtered =
                 round.tensors().stream().filter(tensor -> !tensor.isUndiluted()).toList();
+        double remaining = round.remaining();
         return slice -> {
             float[] next = SliceArrays.copyOf(slice.centre().hostValues());
             float[] velocity = SliceArrays.copyOf(slice.state().rate().hostValues());
             for (Tensor tensor : filtered) {
                 if (slice.from(tensor) < slice.to(tensor)) {
-                    filter(slice, tensor, next, velocity);
+                    filter(slice, tensor, remaining, next, velocity);
                 }
             }
             return new QuorumState(HeapVector.owning(next), HeapVector.owning(velocity));
@@ -99,10 +103,11 @@ final class Spectral extends SynchronousRule {
     }
 
     /** Moves the part of a tensor that lies in the slice. */
-    private static void filter(Slice slice, Tensor tensor, float[] next, float[] velocity) {
+    private static void filter(Slice slice, Tensor tensor, double remaining, float[] next, float[] velocity) {
         int from = slice.from(tensor);
         int to = slice.to(tensor);
         float[] quorum = slice.state().quorum().hostValues();
+        float[] centre = slice.centre().hostValues();
         Sums sums = Sums.of(slice.length());
         Moves moves = Moves.of(slice, from, to);
         for (int i = from; i < to; i++) {
@@ -119,31 +124,34 @@ final class Spectral extends SynchronousRule {
         double longest = Math.sqrt(Math.max(LONGEST_SHARE * LONGEST_SHARE * size, moves.meanSquare));
         double length = wanted * Math.sqrt(sums.dot(next, next, from, to));
         float kept = size > 0 && length > longest ? (float) (longest / length) : 1;
-        float stretch = kept * (float) wanted;
         if (tensor.shape().size() > 1) {
             int columns = (tensor.end() - tensor.begin()) / tensor.shape().get(0);
             int cutOff = Math.floorMod(
                     tensor.begin() - slice.begin() - from, columns); // the rest of a row of the slice before
-            float[] plain = Arrays.copyOfRange(next, from, to);
             Flattening.apply(next, from + cutOff, (to - from - cutOff) / columns, columns);
-            keepWhereAgentsAgree(slice.agents(), plain, next, from);
+            keepWhereAgentsAgree(slice, velocity, next, from, to);
         }
+        double settling = Math.min(1, SETTLING * (1 - moves.evenness()));
+        float filtered = remaining < settling ? (float) (remaining / settling) : 1;
+        float stretch = filtered * kept * (float) wanted;
         for (int i = from; i < to; i++) {
-            next[i] = quorum[i] + stretch * next[i];
+            next[i] = quorum[i] + stretch * next[i] + (1 - filtered) * (centre[i] - quorum[i]);
             velocity[i] *= kept;
         }
     }
 
     /** A weight that all agents move alike has had no gradient, but only a decay. It may be masked, and must not get its neighbours' moves. */
-    private static void keepWhereAgentsAgree(List<Vector> agents, float[] plain, float[] flattened, int from) {
-        float[][] values = agents.stream().map(Vector::hostValues).toArray(float[][]::new);
-        for (int i = from; i < from + plain.length && values.length > 1; i++) {
+    private static void keepWhereAgentsAgree(Slice slice, float[] velocity, float[] flattened, int from, int to) {
+        float[][] values = slice.agents().stream().map(Vector::hostValues).toArray(float[][]::new);
+        float[] centre = slice.centre().hostValues();
+        float[] quorum = slice.state().quorum().hostValues();
+        for (int i = from; i < to && values.length > 1; i++) {
             int agreeing = 1;
             while (agreeing < values.length && values[agreeing][i] == values[0][i]) {
                 agreeing++;
             }
             if (agreeing == values.length) {
-                flattened[i] = plain[i - from];
+                flattened[i] = centre[i] - quorum[i] + MOMENTUM * velocity[i];
             }
         }
     }

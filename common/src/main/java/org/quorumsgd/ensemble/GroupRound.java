@@ -37,6 +37,7 @@ final class GroupRound implements Round {
             List<Tensor> tensors,
             QuorumRules rules,
             long step,
+            double remaining,
             boolean exchanged,
             boolean exchangesNext,
             double beta,
@@ -104,6 +105,11 @@ final class GroupRound implements Round {
     @Override
     public long step() {
         return shared.step;
+    }
+
+    @Override
+    public double remaining() {
+        return shared.remaining;
     }
 
     @Override

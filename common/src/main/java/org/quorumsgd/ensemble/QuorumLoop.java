@@ -173,6 +173,7 @@ public final class QuorumLoop implements TrainingLoop {
                 tensors,
                 rules,
                 start.endStep(),
+                rule.remaining(start.endStep()),
                 period.exchangesBefore(rounds()),
                 period.exchangesBefore(rounds() + 1),
                 start.pull().strength() * members,

@@ -16,6 +16,9 @@ public interface Round {
     /** Returns the local steps that each agent has taken since the run began. */
     long step();
 
+    /** Returns the share of the planned steps that is left after this round, or 1 unless the rounds are steered. */
+    double remaining();
+
     /** Returns each agent's mean training loss in this round. */
     double[] losses();
 

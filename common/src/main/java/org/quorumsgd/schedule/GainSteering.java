@@ -92,6 +92,11 @@ public record GainSteering(Steering byLoss, double couplingRate, double largestF
     }
 
     @Override
+    public double remaining(long step) {
+        return byLoss.remaining(step);
+    }
+
+    @Override
     public OptionalLong plannedRounds(int rounds, Pace pace) {
         return byLoss.plannedRounds(rounds, pace);
     }

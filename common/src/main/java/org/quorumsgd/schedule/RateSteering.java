@@ -80,6 +80,11 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
     }
 
     @Override
+    public double remaining(long step) {
+        return byLoss.remaining(step);
+    }
+
+    @Override
     public OptionalLong plannedRounds(int rounds, Pace pace) {
         return byLoss.plannedRounds(rounds, pace);
     }

@@ -32,6 +32,11 @@ public interface RoundRule {
         return 1;
     }
 
+    /** Returns the share of the run that is left after so many steps, or 1 if the rule does not know its length. */
+    default double remaining(long step) {
+        return 1;
+    }
+
     /** Completes the round with what its exchange has measured. */
     default Pace afterExchange(Pace pace, int steps, double spread, double centreNorm) {
         return pace.after(steps, spread);

@@ -79,6 +79,11 @@ public record Steering(long steps, int longest, int agents, long mostRounds) imp
     }
 
     @Override
+    public double remaining(long step) {
+        return Math.max(0, 1 - (double) step / steps);
+    }
+
+    @Override
     public OptionalLong plannedRounds(int rounds, Pace pace) {
         return OptionalLong.of(rounds(rounds, pace.step(), State.of(pace)));
     }

@@ -118,8 +118,8 @@ final class SpectralTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10, 1, 1.6", "10, 4, 5", "10, 7, 7"})
-    void aMoveIsAtMostHalfOfTheTensorOrAnAgentsOwn(float start, float move, float expected) {
+    @CsvSource({"10, 1, 1.6", "10, 15, 20", "10, 27, 27"})
+    void aMoveIsAtMostTwiceTheTensorOrAnAgentsOwn(float start, float move, float expected) {
         QuorumState state = new QuorumState(HeapVector.of(start), HeapVector.zeros(1));
 
         QuorumState next =
@@ -127,6 +127,19 @@ final class SpectralTest {
 
         assertThat(next.quorum().hostValues()[0]).isCloseTo(start + expected, within(1e-5f));
         assertThat(next.rate().hostValues()[0]).isCloseTo(expected / 1.6f, within(1e-5f));
+    }
+
+    /** The moves 1 and 3 have the evenness 0.36, so they settle over the whole run. */
+    @ParameterizedTest
+    @CsvSource({"1, 3.2", "0.5, 2.6", "0, 2"})
+    void unevenMovesEndAtTheAgentsMeanButEvenOnesStayFiltered(double remaining, float uneven) {
+        List<Tensor> tensors =
+                List.of(new Tensor("uneven", List.of(1), 0, 1, false), new Tensor("even", List.of(1), 1, 2, false));
+        QuorumState start = new QuorumState(HeapVector.zeros(2), HeapVector.zeros(2));
+
+        QuorumState next = next(tensors, 0, start, remaining, new float[] {1, 2}, new float[] {3, 2});
+
+        assertThat(next.quorum().hostValues()).containsExactly(new float[] {uneven, 3.2f}, within(1e-6f));
     }
 
     @Test
@@ -165,6 +178,11 @@ final class SpectralTest {
     }
 
     private static QuorumState next(List<Tensor> tensors, int begin, QuorumState state, float[]... positions) {
+        return next(tensors, begin, state, 1, positions);
+    }
+
+    private static QuorumState next(
+            List<Tensor> tensors, int begin, QuorumState state, double remaining, float[]... positions) {
         SynchronousRule rule =
                 SynchronousRule.of(ConfigurationLoader.fromText("algorithm = spectral", "test", List.of()));
         List<Vector> agents =
@@ -172,7 +190,9 @@ final class SpectralTest {
         Vector centre = agents.get(0).zeros();
         agents.forEach(agent -> centre.axpy(1f / agents.size(), agent));
         Round round = (Round) Proxy.newProxyInstance(
-                Round.class.getClassLoader(), new Class<?>[] {Round.class}, (any, method, arguments) -> tensors);
+                Round.class.getClassLoader(),
+                new Class<?>[] {Round.class},
+                (any, method, arguments) -> method.getName().equals("tensors") ? tensors : remaining);
         return rule.update(round).next(new Slice(begin, agents, centre, centre.zeros(), state));
     }
 

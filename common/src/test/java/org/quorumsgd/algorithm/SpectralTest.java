@@ -39,10 +39,10 @@ final class SpectralTest {
         double squares = DoubleStream.of(given.getSingularValues())
                 .map(each -> each * each)
                 .sum();
-        double floor = 0.03 * squares / Math.min(rows, columns);
+        double mean = squares / Math.min(rows, columns);
         RealMatrix expected = given.getU()
                 .multiply(MatrixUtils.createRealDiagonalMatrix(DoubleStream.of(given.getSingularValues())
-                        .map(each -> each / Math.sqrt(each * each + floor))
+                        .map(each -> each * inverseRoot(each * each / mean))
                         .toArray()))
                 .multiply(given.getVT());
 
@@ -55,6 +55,12 @@ final class SpectralTest {
         assertThat(values)
                 .startsWith(Arrays.copyOf(before, 3))
                 .endsWith(before[before.length - 2], before[before.length - 1]);
+    }
+
+    private static double inverseRoot(double eigenvalue) {
+        return DoubleStream.of(0.08, 4, 200)
+                .map(shift -> Math.sqrt(shift) / (eigenvalue + shift))
+                .sum();
     }
 
     @ParameterizedTest

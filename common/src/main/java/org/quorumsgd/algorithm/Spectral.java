@@ -31,7 +31,8 @@ import org.quorumsgd.vector.Vector;
  * agree, and at most sqrt(p) where they only see noise. The second hurries a tensor that keeps its direction, such as a new head. Embeddings whose rows are not diluted follow the centre.
  *
  * <p>A rare label gives one agent a long move, and must not be stretched more than the other rows are. So l^2 is the harmonic mean of |d^i|^2, and
- * the evenness e is its ratio to their plain mean. No move is longer than twice the tensor's norm, unless the agents' own moves are.
+ * the evenness e is its ratio to their plain mean. No move is longer than half of the tensor's norm, unless the agents' own moves are,
+ * because long moves of several layers multiply each other. The last matrix is usually a head that must grow to many times its first size, and may move further.
  *
  * <p>Uneven moves keep the filter swinging, and with it the rate of a rare event. So in the last min(1, 2 - 2 e) of the run, q' passes evenly over to the
  * agents' mean q + d.
@@ -43,7 +44,8 @@ final class Spectral extends SynchronousRule {
     private static final long serialVersionUID = 1L;
     private static final float MOMENTUM = 0.6f;
     private static final double HURRY = 2;
-    private static final double LONGEST_SHARE = 2;
+    private static final double LONGEST_SHARE = 0.5;
+    private static final double LONGEST_SHARE_OF_HEAD = 8;
     private static final double SETTLING = 2;
 
     Spectral(RuleSettings settings) {
@@ -90,12 +92,18 @@ final class Spectral extends SynchronousRule {
         List<Tensor> filtered =
                 round.tensors().stream().filter(tensor -> !tensor.isUndiluted()).toList();
         double remaining = round.remaining();
+        int head = filtered.stream()
+                .filter(tensor -> tensor.shape().size() > 1)
+                .mapToInt(Tensor::begin)
+                .max()
+                .orElse(-1);
         return slice -> {
             float[] next = SliceArrays.copyOf(slice.centre().hostValues());
             float[] velocity = SliceArrays.copyOf(slice.state().rate().hostValues());
             for (Tensor tensor : filtered) {
                 if (slice.from(tensor) < slice.to(tensor)) {
-                    filter(slice, tensor, remaining, next, velocity);
+                    double longestShare = tensor.begin() == head ? LONGEST_SHARE_OF_HEAD : LONGEST_SHARE;
+                    filter(slice, tensor, longestShare, remaining, next, velocity);
                 }
             }
             return new QuorumState(HeapVector.owning(next), HeapVector.owning(velocity));
@@ -103,7 +111,8 @@ final class Spectral extends SynchronousRule {
     }
 
     /** Moves the part of a tensor that lies in the slice. */
-    private static void filter(Slice slice, Tensor tensor, double remaining, float[] next, float[] velocity) {
+    private static void filter(
+            Slice slice, Tensor tensor, double longestShare, double remaining, float[] next, float[] velocity) {
         int from = slice.from(tensor);
         int to = slice.to(tensor);
         float[] quorum = slice.state().quorum().hostValues();
@@ -121,7 +130,7 @@ final class Spectral extends SynchronousRule {
             next[i] += MOMENTUM * velocity[i];
         }
         double size = sums.dot(quorum, quorum, from, to);
-        double longest = Math.sqrt(Math.max(LONGEST_SHARE * LONGEST_SHARE * size, moves.meanSquare));
+        double longest = Math.sqrt(Math.max(longestShare * longestShare * size, moves.meanSquare));
         double length = wanted * Math.sqrt(sums.dot(next, next, from, to));
         float kept = size > 0 && length > longest ? (float) (longest / length) : 1;
         if (tensor.shape().size() > 1) {

@@ -124,8 +124,8 @@ final class SpectralTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10, 1, 1.6", "10, 15, 20", "10, 27, 27"})
-    void aMoveIsAtMostTwiceTheTensorOrAnAgentsOwn(float start, float move, float expected) {
+    @CsvSource({"10, 1, 1.6", "10, 4, 5", "10, 7, 7"})
+    void aMoveIsAtMostHalfOfTheTensorOrAnAgentsOwn(float start, float move, float expected) {
         QuorumState state = new QuorumState(HeapVector.of(start), HeapVector.zeros(1));
 
         QuorumState next =
@@ -133,6 +133,19 @@ final class SpectralTest {
 
         assertThat(next.quorum().hostValues()[0]).isCloseTo(start + expected, within(1e-5f));
         assertThat(next.rate().hostValues()[0]).isCloseTo(expected / 1.6f, within(1e-5f));
+    }
+
+    @Test
+    void theLastMatrixMayGrowFurther() {
+        List<Tensor> tensors = List.of(
+                new Tensor("hidden", List.of(1, 1), 0, 1, false),
+                new Tensor("head", List.of(1, 1), 1, 2, false),
+                new Tensor("bias", List.of(1), 2, 3, false));
+        QuorumState start = new QuorumState(HeapVector.of(1, 1, 1), HeapVector.zeros(3));
+
+        QuorumState next = next(tensors, 0, start, new float[] {7, 7, 7});
+
+        assertThat(next.quorum().hostValues()).containsExactly(new float[] {7, 9, 7}, within(1e-5f));
     }
 
     /** The moves 1 and 3 have the evenness 0.36, so they settle over the whole run. */

@@ -129,26 +129,29 @@ def test_the_default_of_eight_agents_has_one_result_in_each_placement_and_after_
     assert weights(home, "many-killed") == weights(home, "many")
 
 
-@pytest.mark.long
-def test_delayed_rounds_have_one_result_when_agents_are_held_resumed_and_killed_during_an_exchange(home):
+@pytest.mark.parametrize(("algorithm", "length"), [("diloco", "rounds = 12"), ("spectral", "epochs = 5")])
+def test_delayed_rounds_have_one_result_when_agents_are_held_resumed_and_killed_during_an_exchange(
+    home, algorithm, length
+):
+    delayed, held = f"delayed-{algorithm}", f"held-{algorithm}"
     (home / "delayed.conf").write_text(
-        'model.python = "digits.py:plain", data.path = digits.parquet, agents = 2, batch-size = 32, rounds = 12\n'
-        "algorithm = diloco, coupling.period = 8, exchange.delay = 0.25, checkpoint.every-rounds = 3\n"
+        f'model.python = "digits.py:plain", data.path = digits.parquet, agents = 2, batch-size = 32, {length}\n'
+        f"algorithm = {algorithm}, coupling.period = 8, exchange.delay = 0.25, checkpoint.every-rounds = 3\n"
         "checkpoint.every-seconds = 0\n"  # Otherwise faults add checkpoints at rounds that depend on the clock.
         f'python.arguments = ["disturbances={home}"]'
     )
-    quorum(home, "train", "delayed.conf", "--run-id", "delayed")
+    quorum(home, "train", "delayed.conf", "--run-id", delayed)
     for order in ("worker-31", "raise-44", "jvm-70"):
         (home / order).touch()
 
-    quorum(home, "train", "delayed.conf", "--run-id", "held", "--set=placement=sharded", expected=1)
+    quorum(home, "train", "delayed.conf", "--run-id", held, "--set=placement=sharded", expected=1)
     digits.repair(home)
-    output = quorum(home, "train", "delayed.conf", "--run-id", "held", "--resume", spark=CLUSTER)
+    output = quorum(home, "train", "delayed.conf", "--run-id", held, "--resume", spark=CLUSTER)
 
     assert (home / "done").read_text().split()[-6::2] == ["worker-31", "raise-44", "jvm-70"]
     assert "Resuming after round 3" in output
-    assert "sharded" in (home / "runs/held/manifest.json").read_text()
-    assert weights(home, "held") == weights(home, "delayed")
+    assert "sharded" in (home / "runs" / held / "manifest.json").read_text()
+    assert weights(home, held) == weights(home, delayed)
 
 
 def test_score_repeats_the_test_error_and_writes_predictions(home, undisturbed):

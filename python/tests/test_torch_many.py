@@ -60,6 +60,13 @@ def test_the_largest_factor_on_a_rate_follows_the_momentum_at_the_peak_of_a_cycl
     assert model.history.rate_factor.max() == pytest.approx(1 / (1 - 0.85), rel=0.01)
 
 
+def test_the_filter_runs_ahead_of_the_agents_until_the_run_settles_at_their_mean(spark):
+    model, _ = fit(spark, DIGITS, **RECIPE, agents=4, epochs=2)
+
+    ahead = model.history.center_quorum_distance
+    assert ahead.iloc[-1] < 1e-4 * ahead.median()
+
+
 def test_a_short_run_of_many_agents_warns_and_both_parts_of_its_advice_help(spark):
     def loss(**settings):
         model, held = fit(spark, DIGITS, **RECIPE | {"agents": 16, "epochs": 2} | settings)

@@ -47,7 +47,9 @@ public class SpectralFilter {
         int rows = 2 * SHARE / columns;
         List<Tensor> tensors = List.of(new Tensor("weight", List.of(rows, columns), 0, rows * columns, false));
         Round onlyTensors = (Round) Proxy.newProxyInstance(
-                Round.class.getClassLoader(), new Class<?>[] {Round.class}, (any, method, arguments) -> method.getName().equals("tensors") ? tensors : 1.0);
+                Round.class.getClassLoader(),
+                new Class<?>[] {Round.class},
+                (any, method, arguments) -> method.getName().equals("tensors") ? tensors : 1.0);
         update = SynchronousRule.of(ConfigurationLoader.fromText("algorithm = spectral", "", List.of()))
                 .update(onlyTensors);
         SplittableRandom random = new SplittableRandom(1);

@@ -15,7 +15,7 @@ public record PolynomialAveraging(int order) implements Averaging {
     /** It spans enough rare events to settle their rate, and little of the progress. */
     public static final Averaging RECENT = new PolynomialAveraging(10);
 
-    /** For parameters that wander quickly. A longer average of them would shrink the outputs, and so overstate rare events. */
+    /** For a filter that settles rare events itself. A longer average of its parameters, which wander quickly, would distort their rate. */
     public static final Averaging LATEST = new PolynomialAveraging(20);
 
     @Override

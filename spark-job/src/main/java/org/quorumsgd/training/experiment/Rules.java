@@ -44,9 +44,6 @@ import org.quorumsgd.training.workload.RunLength;
 
 /** The algorithm that a configuration names. */
 final class Rules {
-    /** In rounds of so many steps, a rule with the agents' momentum takes the parameters far. */
-    private static final int WANDERING_STEPS = 20;
-
     private Rules() {}
 
     static AgentRules agentRules(Configuration configuration, RunLength length) {
@@ -151,9 +148,7 @@ final class Rules {
             case EXPONENTIAL -> new ExponentialAveraging(configuration.value(Keys.QUORUM_AVERAGE_WEIGHT));
             case POLYAK -> PolynomialAveraging.POLYAK;
             case RECENT ->
-                configuration.rule().takesMomentum() && configuration.value(Keys.COUPLING_PERIOD) >= WANDERING_STEPS
-                        ? PolynomialAveraging.LATEST
-                        : PolynomialAveraging.RECENT;
+                configuration.rule().takesMomentum() ? PolynomialAveraging.LATEST : PolynomialAveraging.RECENT;
         };
         double fromEpoch = configuration.value(Keys.QUORUM_AVERAGE_FROM_EPOCH);
         return new Reporting(

@@ -187,6 +187,40 @@ final class SpectralTest {
                 .isCloseTo((1.6 + 0.36 * velocity) * Math.exp(exponent), within(1e-5));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.985, 0.16", "0.925, 0.8", "0.85, 1.6", "0.1, 1.6"})
+    void theHurryWarmsUp(double remaining, double exponent) {
+        float[] move = new float[100];
+        Arrays.fill(move, 1);
+        QuorumState start = new QuorumState(HeapVector.zeros(100), HeapVector.owning(move.clone()));
+
+        QuorumState next = next(List.of(new Tensor("bias", List.of(100), 0, 100, false)), 0, start, remaining, move);
+
+        assertThat((double) next.quorum().hostValues()[0]).isCloseTo(1.96 * Math.exp(exponent), within(1e-5));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1.4", "8, 1.4", "10, 1.2649111", "16, 1"})
+    void theMoveOfFewMinibatchesIsLengthened(int period, float factor) {
+        QuorumState start = new QuorumState(HeapVector.zeros(1), HeapVector.zeros(1));
+
+        QuorumState next = next(
+                period, List.of(new Tensor("bias", List.of(1), 0, 1, false)), 0, start, 1, new float[][] {{1}, {1}});
+
+        assertThat(next.quorum().hostValues()[0]).isCloseTo(1.6f * factor, within(1e-5f));
+    }
+
+    @Test
+    void theLongestMovesConvergeWhereAgentsReachTheMinimumInEachRound() {
+        QuorumState state = new QuorumState(HeapVector.of(99), HeapVector.zeros(1));
+
+        for (int round = 0; round < 100; round++) {
+            state = next(1, List.of(new Tensor("bias", List.of(1), 0, 1, false)), 0, state, 1, new float[] {100});
+        }
+
+        assertThat(state.quorum().hostValues()[0]).isCloseTo(100, within(1e-3f));
+    }
+
     private static QuorumState next(List<Tensor> tensors, int begin, float[]... positions) {
         return next(tensors, begin, HeapVector.zeros(positions[0].length), positions);
     }
@@ -202,8 +236,13 @@ final class SpectralTest {
 
     private static QuorumState next(
             List<Tensor> tensors, int begin, QuorumState state, double remaining, float[]... positions) {
-        SynchronousRule rule =
-                SynchronousRule.of(ConfigurationLoader.fromText("algorithm = spectral", "test", List.of()));
+        return next(40, tensors, begin, state, remaining, positions);
+    }
+
+    private static QuorumState next(
+            int period, List<Tensor> tensors, int begin, QuorumState state, double remaining, float[]... positions) {
+        SynchronousRule rule = SynchronousRule.of(
+                ConfigurationLoader.fromText("algorithm = spectral, coupling.period = " + period, "test", List.of()));
         List<Vector> agents =
                 Stream.of(positions).<Vector>map(HeapVector::owning).toList();
         Vector centre = agents.get(0).zeros();

@@ -134,6 +134,21 @@ def test_what_cannot_follow_its_schedule_is_refused(optimizer, scheduler, messag
         Agent(functions(optimizer=optimizer, scheduler=scheduler), COLUMNS)
 
 
+def test_a_step_without_momentum_takes_the_fused_kernel_unless_another_is_chosen():
+    results = {}
+    for name, options in {"open": {}, "fused": {"fused": True}, "loop": {"foreach": False}}.items():
+        agent = Agent(functions(optimizer=lambda m, options=options: AdamW(m.parameters(), **options)), COLUMNS)
+        agent.train(epochs=1)
+        with torch.profiler.profile() as profile:
+            agent.service.updates.step(POSITION, GRADIENT, 0.01, False)
+        is_fused = any("fused_adam" in event.name for event in profile.events())
+        results[name] = agent.service.vectors.values(POSITION).clone()
+
+        assert is_fused == (name != "loop")
+
+    torch.testing.assert_close(results["open"], results["loop"])
+
+
 def test_one_adamw_in_two_parts_has_the_same_coupled_momentum():
     results = []
     for optimizer in (lambda m: AdamW(m.parameters()), lambda m: [AdamW(m[0].parameters()), AdamW(m[2].parameters())]):

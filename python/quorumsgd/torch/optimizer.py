@@ -4,8 +4,8 @@ import inspect
 import json
 import math
 import warnings
-from collections.abc import Callable
-from contextlib import nullcontext
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, nullcontext
 from dataclasses import replace
 from typing import Any
 from unittest import mock
@@ -88,6 +88,34 @@ def _step(optimizer: torch.optim.Optimizer) -> None:
         step.__wrapped__(optimizer)
     else:
         step()
+
+
+@contextmanager
+def _fused_on_cpu(optimizer: torch.optim.Optimizer) -> Iterator[None]:
+    """Takes Adam's fused kernel where the user has chosen none.
+
+    It is faster but rounds differently, so steps that must equal a plain loop's do not get it.
+    """
+    groups = [
+        group
+        for each in members(optimizer)
+        if is_plain(each) and type(each) is not torch.optim.SGD
+        for group in each.param_groups
+        if group["fused"] is None and group["foreach"] is None and not (group["differentiable"] or group["capturable"])
+        if all(each.grad is None or _suits_fusion(each, each.grad) for each in group["params"])
+    ]
+    for group in groups:
+        group["fused"] = True
+    try:
+        yield
+    finally:
+        for group in groups:
+            group["fused"] = None
+
+
+def _suits_fusion(parameter: Tensor, gradient: Tensor) -> bool:
+    """The kernel ignores strides."""
+    return parameter.is_cpu and parameter.is_contiguous() and gradient.is_contiguous()
 
 
 def least_state(optimizer: torch.optim.Optimizer) -> int:
@@ -179,14 +207,14 @@ class Stepper:
         gradients = (self.is_plain and gradient.parts) or network.views(gradient)
         for index, (parameter, view) in enumerate(zip(network.parameters, gradients, strict=True)):
             parameter.grad = None if index in gradient.unused else view
-        if gradient.tables and self.is_plain and all(group.get("fused") for group in groups):
-            for index in gradient.tables:  # The kernel only reads a gradient, but would mark it as overwritten.
-                network.parameters[index].grad = gradients[index].data
-        if has_momentum:
+        with ExitStack() as changes:
+            if not has_momentum:
+                changes.enter_context(without_momentum(self._optimizer))
+                changes.enter_context(_fused_on_cpu(self._optimizer))
+            if gradient.tables and self.is_plain and all(group.get("fused") for group in groups):
+                for index in gradient.tables:  # The kernel only reads a gradient, but would mark it as overwritten.
+                    network.parameters[index].grad = gradients[index].data
             _step(self._optimizer)
-        else:
-            with without_momentum(self._optimizer):
-                _step(self._optimizer)
         if self._momentum:
             self._momentum.count_step(self._optimizer)
         network.take_steps(position)

@@ -11,10 +11,13 @@ import java.util.stream.LongStream;
 import org.deeplearning4j.nn.api.Layer;
 import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.deeplearning4j.nn.conf.layers.BatchNormalization;
+import org.deeplearning4j.nn.conf.layers.EmbeddingLayer;
+import org.deeplearning4j.nn.conf.layers.EmbeddingSequenceLayer;
 import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
 import org.deeplearning4j.nn.params.BatchNormalizationParamInitializer;
 import org.nd4j.linalg.api.ndarray.INDArray;
 import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.quorum.Merging;
 
 /**
  * Where the blocks of a network stand in its flat vector, which holds trained parameters and running statistics of batch norm
@@ -139,6 +142,20 @@ record ParameterLayout(List<Block> blocks) {
                         0,
                         block.shape()))
                 .toList();
+    }
+
+    Merging merging(Layer[] layers) {
+        List<Merging.Span> embeddings = new ArrayList<>();
+        int begin = 0;
+        for (Block block : blocks) {
+            org.deeplearning4j.nn.conf.layers.Layer conf =
+                    layers[block.layer].conf().getLayer();
+            if (block.weight && (conf instanceof EmbeddingLayer || conf instanceof EmbeddingSequenceLayer)) {
+                embeddings.add(new Merging.Span(begin, begin + block.length));
+            }
+            begin += block.kind == Kind.PARAMETER ? block.length : 0;
+        }
+        return new Merging(embeddings, List.of());
     }
 
     /** n or m: how many numbers of this kind the network has. */

@@ -2,6 +2,7 @@ package org.quorumsgd.dl4j;
 
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.deeplearning4j.nn.api.Layer;
 import org.deeplearning4j.nn.conf.BackpropType;
 import org.deeplearning4j.nn.conf.ComputationGraphConfiguration;
@@ -13,6 +14,7 @@ import org.deeplearning4j.nn.updater.BaseMultiLayerUpdater;
 import org.nd4j.linalg.dataset.api.MultiDataSet;
 import org.nd4j.linalg.schedule.ISchedule;
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.vector.HeapVector;
 
 /** An initialised network of either of Deeplearning4j's two kinds, as far as training needs to know it. */
@@ -64,6 +66,11 @@ public sealed interface TrainableNetwork permits LayeredNetwork, GraphNetwork {
     /** Sets it in all layers. */
     void setLearningRate(ISchedule learningRate);
 
+    /** Returns where its embeddings lie among the parameters. */
+    default Merging merging() {
+        return ParameterLayout.of(layers(), network().params()).merging(layers());
+    }
+
     /** Reads parameters and running statistics, copied. */
     default Model parameters() {
         ParameterLayout layout = ParameterLayout.of(layers(), network().params());
@@ -106,8 +113,17 @@ public sealed interface TrainableNetwork permits LayeredNetwork, GraphNetwork {
     record Recipe(Kind kind, String json) implements Serializable {
         /** The same with another learning rate in all layers. */
         public Recipe with(ISchedule learningRate) {
+            return changed(network -> network.setLearningRate(learningRate));
+        }
+
+        /** Returns the same with updaters that have no momentum. */
+        public Recipe withoutMomentum() {
+            return changed(Updaters::dropMomentum);
+        }
+
+        private Recipe changed(Consumer<TrainableNetwork> change) {
             TrainableNetwork network = build();
-            network.setLearningRate(learningRate);
+            change.accept(network);
             NativeMemory.free(network.network());
             return network.recipe();
         }

@@ -52,8 +52,6 @@ public final class RingsProgram {
         // Manual: begin
         QuorumTrainingMaster master = new QuorumTrainingMaster.Builder()
                 .agents(2)
-                .gain(1)
-                .tau(4)
                 .batchSizePerWorker(32)
                 .build();
         SparkDl4jMultiLayer network = new SparkDl4jMultiLayer(sc, conf, master);

@@ -18,7 +18,6 @@ import org.quorumsgd.dl4j.TrainableNetwork;
 import org.quorumsgd.engine.DeadlineRule;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.LocalProperties;
-import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.engine.SparkEnsemble;
 import org.quorumsgd.ensemble.QuorumLoop;
 import org.quorumsgd.ensemble.QuorumRules;
@@ -38,21 +37,14 @@ final class Fit {
     private final Trainee trainee;
     private final TrainableNetwork network;
     private final MasterSettings settings;
-    private final TrainingRules rules;
     private final RoundListeners listeners;
     private final @Nullable QuorumTrainingStats stats;
 
-    Fit(
-            Trainee trainee,
-            MasterSettings settings,
-            TrainingRules rules,
-            RoundListeners listeners,
-            @Nullable QuorumTrainingStats stats) {
+    Fit(Trainee trainee, MasterSettings settings, RoundListeners listeners, @Nullable QuorumTrainingStats stats) {
         this.context = trainee.context();
         this.trainee = trainee;
         this.network = trainee.network();
         this.settings = settings;
-        this.rules = rules;
         this.listeners = listeners;
         this.stats = stats;
     }
@@ -67,6 +59,8 @@ final class Fit {
     StandingAgents run(MinibatchSupply supply, @Nullable StandingAgents before) {
         Instant begin = Instant.now();
         int atMost = settings.agents != null ? settings.agents : context.defaultParallelism();
+        TrainingRules rules =
+                new TrainingRules(settings, network, atMost); // It checks the network before any data move.
         DealtMinibatches dealt = supply.deal(atMost);
         if (dealt.count() == 0) {
             LOG.warn("There are no examples to fit, so the network is unchanged");
@@ -74,28 +68,29 @@ final class Fit {
         }
         if (dealt.agents() < atMost) {
             LOG.warn("{} minibatches for {} agents: {} of them train", dealt.count(), atMost, dealt.agents());
+            rules = new TrainingRules(settings, network, dealt.agents());
         }
         Model start = network.parameters();
         boolean goesOn = before != null && before.fit(network, start, dealt.agents());
-        StandingAgents after = train(dealt, start, goesOn ? before : null);
+        StandingAgents after = train(rules, dealt, start, goesOn ? before : null);
         if (stats != null) {
             stats.add(QuorumTrainingStats.FIT, begin);
         }
         return after;
     }
 
-    private StandingAgents train(DealtMinibatches dealt, Model start, @Nullable StandingAgents from) {
+    private StandingAgents train(
+            TrainingRules rules, DealtMinibatches dealt, Model start, @Nullable StandingAgents from) {
         long firstStep = from == null ? 0 : from.step();
         int stepsAnEpoch = dealt.stepsAnEpoch();
         StepCounts counts = new StepCounts(firstStep, network.iteration(), network.epoch(), stepsAnEpoch);
         AgentRules agentRules = rules.agentRules(counts);
         QuorumRules quorumRules = rules.quorumRules(counts);
-        long steps = (long) settings.epochsPerFit * stepsAnEpoch;
-        long rounds = (steps + settings.tau - 1) / settings.tau;
+        long rounds = rules.rounds(stepsAnEpoch);
         String name = "fit-" + FITS.incrementAndGet();
         List<Broadcast<AgentState>> sent = new ArrayList<>();
         Problem problem = new MinibatchProblem(
-                rules.recipe(network),
+                rules.recipe(),
                 rules.updated() ? network.parametersAndUpdater() : start,
                 dealt.minibatches(),
                 counts,
@@ -116,13 +111,14 @@ final class Fit {
                         agentRules,
                         quorumRules.coupled(),
                         CUT_EVERY_ROUNDS,
-                        NextGradient.EARLY,
+                        rules.nextGradient(),
                         DeadlineRule.WAIT)) {
             QuorumLoop loop = from == null
-                    ? new QuorumLoop(ensemble, agentRules, quorumRules, settings.tau)
-                    : QuorumLoop.resume(ensemble, agentRules, quorumRules, Period.of(settings.tau), from.loop());
+                    ? new QuorumLoop(ensemble, agentRules, quorumRules, rules.period())
+                    : QuorumLoop.resume(ensemble, agentRules, quorumRules, Period.of(rules.period()), from.loop());
+            loop.describe(problem.blocks());
             try {
-                epochs(loop, rounds, stepsAnEpoch, dealt.agents() * settings.tau * settings.batchSizePerWorker);
+                epochs(loop, rounds, stepsAnEpoch, dealt.agents() * settings.batchSizePerWorker);
             } finally {
                 // After a divergence: the quorum of the last good round.
                 network.setParameters(loop.reported());
@@ -137,7 +133,7 @@ final class Fit {
         }
     }
 
-    /** @param examples that agents take in a round */
+    /** @param examples that agents take in a step */
     private void epochs(QuorumLoop loop, long rounds, int stepsAnEpoch, int examples) {
         int iteration = network.iteration();
         int epoch = network.epoch();
@@ -160,7 +156,7 @@ final class Fit {
                 stats.add(QuorumTrainingStats.ROUND, begin);
                 stats.addAgents(record, begin);
             }
-            listeners.roundDone(network, loop, examples);
+            listeners.roundDone(network, loop, Math.toIntExact(examples * (loop.step() - firstStep - done)));
         }
         listeners.epochEnd(network);
     }

@@ -1,9 +1,11 @@
 package org.quorumsgd.dl4j.spark;
 
+import java.util.Optional;
 import org.deeplearning4j.spark.api.RDDTrainingApproach;
 import org.jspecify.annotations.Nullable;
 import org.nd4j.linalg.schedule.ISchedule;
 import org.nd4j.shade.jackson.annotation.JsonAutoDetect;
+import org.nd4j.shade.jackson.annotation.JsonInclude;
 import org.nd4j.shade.jackson.annotation.JsonSetter;
 import org.nd4j.shade.jackson.annotation.Nulls;
 import org.nd4j.shade.jackson.annotation.PropertyAccessor;
@@ -23,7 +25,9 @@ final class MasterSettings implements Cloneable {
     private static final ObjectMapper YAML = mapper(new YAMLFactory());
 
     @JsonSetter(nulls = Nulls.FAIL)
-    Algorithm algorithm = Algorithm.QSGD;
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @Nullable
+    Algorithm algorithm;
 
     @Nullable
     Integer agents;
@@ -31,7 +35,8 @@ final class MasterSettings implements Cloneable {
     @Nullable
     Double gain;
 
-    int tau = 1;
+    @Nullable
+    Integer tau;
 
     @Nullable
     Double learningRate;
@@ -61,22 +66,19 @@ final class MasterSettings implements Cloneable {
     /** This, or all its problems at once. */
     MasterSettings checked() {
         Problems problems = new Problems();
-        if (algorithm == Algorithm.SD_QSGD) {
-            problems.invalid(
-                    "algorithm",
-                    algorithm,
-                    "QSGD, EASGD or NONE: a training master has no validation data to evaluate agents on");
+        if (algorithm != null) {
+            lack(algorithm)
+                    .ifPresent(lack -> problems.invalid(
+                            "algorithm", algorithm, "SPECTRAL, QSGD, EASGD or NONE: a training master " + lack));
         }
-        if (algorithm == Algorithm.CUSTOM) {
-            problems.invalid("algorithm", algorithm, "QSGD, EASGD or NONE: a training master loads no rule");
-        } else if (algorithm.beginsAtQuorum()) {
-            problems.invalid("algorithm", algorithm, "QSGD, EASGD or NONE: a training master has no outer step");
+        if (algorithm == Algorithm.SPECTRAL && momentum != null) {
+            problems.invalid("momentum", momentum, "none with SPECTRAL, whose quorum variable has the momentum");
         }
-        if (!algorithm.runsWithoutClock()) {
-            problems.invalid("algorithm", algorithm, "QSGD, EASGD or NONE: a training master trains synchronously");
+        if (algorithm == Algorithm.SPECTRAL && gain != null) {
+            problems.invalid("gain", gain, "none with SPECTRAL, whose agents begin each round at the quorum variable");
         }
         atLeastOne(problems, "agents", agents == null ? 1 : agents);
-        atLeastOne(problems, "tau", tau);
+        atLeastOne(problems, "tau", tau == null ? 1 : tau);
         atLeastOne(problems, "batchSizePerWorker", batchSizePerWorker);
         atLeastOne(problems, "epochsPerFit", epochsPerFit);
         if (gain != null && !(gain >= 0 && Double.isFinite(gain))) {
@@ -90,6 +92,16 @@ final class MasterSettings implements Cloneable {
         }
         problems.throwIfAny();
         return this;
+    }
+
+    /** Returns why a master cannot run an algorithm. */
+    private static Optional<String> lack(Algorithm algorithm) {
+        return switch (algorithm) {
+            case SPECTRAL, QSGD, EASGD, NONE -> Optional.empty();
+            case SD_QSGD -> Optional.of("has no validation data to evaluate agents on");
+            case CUSTOM -> Optional.of("loads no rule");
+            default -> Optional.of(algorithm.runsWithoutClock() ? "has no other outer step" : "trains synchronously");
+        };
     }
 
     private static void atLeastOne(Problems problems, String what, int value) {

@@ -36,19 +36,19 @@ import org.quorumsgd.engine.KryoRequirement;
  * <p><b>Data.</b> The examples of an RDD, in an order that {@code rngSeed} draws, are cut into minibatches of {@code
  * batchSizePerWorker}, the last one may be smaller, and minibatch j goes to agent j mod p: how the RDD is partitioned, unevenly or with
  * empty partitions, does not matter. With fewer minibatches than agents, only so many agents train. With {@code fitPaths} the examples are
- * those of the files, one file after another. A fit takes ceil(minibatches / p) steps of each agent for each of its epochs, the last round of tau steps completed; an agent
+ * those of the files, one file after another. A fit takes ceil(minibatches / p) steps of each agent for each of its epochs, the last round of tau steps completed (SPECTRAL shortens its rounds instead); an agent
  * with one minibatch less takes its first again.
  *
  * <p><b>What of the network's configuration counts.</b> Everything but constraints, truncated backpropagation and layerwise pretraining,
  * which are refused with one line each before any work. Agents move by the network's own updater, such as {@code Adam}, with its clipping,
  * penalties and schedules; its state is theirs, and in the end the network has the mean of it. With one agent the result is that of {@code
- * network.fit} on the same minibatches, to float rounding. Where all layers have one {@code Nesterovs} with constant momentum and nothing
+ * network.fit} on the same minibatches, to float rounding. Without SPECTRAL, where all layers have one {@code Nesterovs} with constant momentum and nothing
  * but L2 penalties, losses and gradients are the same, and the parameters are x where Deeplearning4j keeps the look-ahead point x + delta v.
  * A momentum in the builder replaces the updater; L1, weight decay and clipping are then refused.
  *
  * <p><b>Several fits.</b> As long as the program leaves the network's parameters alone between fits, agents go on where they stood,
  * velocities included: two fits are one fit of two epochs. Otherwise all agents start at the network's parameters. At the end of a
- * fit the network has the quorum variable and the mean running statistics, the score is the last round's mean loss.
+ * fit the network has the quorum variable (with SPECTRAL the agents' mean, as a moving average unless it has batch normalisation) and the mean running statistics, the score is the last round's mean loss.
  *
  * <p><b>Listeners</b> are called in the driver, once a round, with the network as the quorum then is and, in place of examples, an
  * input with as many rows as the agents took in that round, for listeners that count them; nobody calls their
@@ -102,21 +102,18 @@ public final class QuorumTrainingMaster implements TrainingMaster<TrainingResult
                 : FileMinibatches.reader(required(mdsLoader, "loader"));
         run(
                 trainee,
-                new TrainingRules(settings, trainee.network()),
                 agents -> FileMinibatches.deal(
                         trainingDataPaths, settings.batchSizePerWorker, agents, settings.rngSeed, reader));
     }
 
     private void fit(Trainee trainee, int rdd, Supplier<JavaRDD<MultiDataSet>> data) {
-        // What the network asks for is checked before any data moves.
-        TrainingRules rules = new TrainingRules(settings, trainee.network());
-        run(trainee, rules, agents -> store.minibatches(trainee.context(), rdd, data, agents, stats));
+        run(trainee, agents -> store.minibatches(trainee.context(), rdd, data, agents, stats));
     }
 
-    private void run(Trainee trainee, TrainingRules rules, MinibatchSupply supply) {
+    private void run(Trainee trainee, MinibatchSupply supply) {
         KryoRequirement.check(trainee.context(), "org.nd4j.kryo.Nd4jRegistrator,");
         scratch.offerForCheckpoints(trainee.context());
-        Fit fit = new Fit(trainee, settings, rules, listeners, stats);
+        Fit fit = new Fit(trainee, settings, listeners, stats);
         standing = fit.run(supply, standing);
     }
 
@@ -243,7 +240,10 @@ public final class QuorumTrainingMaster implements TrainingMaster<TrainingResult
     public static final class Builder {
         private final MasterSettings settings = new MasterSettings();
 
-        /** QSGD (default), EASGD, or NONE: agents that do not feel each other. */
+        /**
+         * SPECTRAL, QSGD, EASGD, or NONE: agents that do not feel each other. The default is SPECTRAL for several agents, unless the builder has a gain
+         * or a momentum, or SPECTRAL does not know the network's updaters. Then it is QSGD.
+         */
         public Builder algorithm(Algorithm algorithm) {
             settings.algorithm = algorithm;
             return this;
@@ -265,7 +265,7 @@ public final class QuorumTrainingMaster implements TrainingMaster<TrainingResult
             return this;
         }
 
-        /** Local steps between two exchanges, default 1; Deeplearning4j's averaging frequency. */
+        /** Local steps between two exchanges, default 1, and 5 for SPECTRAL; Deeplearning4j's averaging frequency. */
         public Builder tau(int tau) {
             settings.tau = tau;
             return this;

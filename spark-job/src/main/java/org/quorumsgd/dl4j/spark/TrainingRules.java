@@ -1,13 +1,8 @@
 package org.quorumsgd.dl4j.spark;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
-import org.deeplearning4j.nn.api.Layer;
-import org.deeplearning4j.nn.conf.layers.BatchNormalization;
-import org.deeplearning4j.nn.conf.layers.misc.FrozenLayer;
-import org.deeplearning4j.nn.conf.layers.misc.FrozenLayerWithBackprop;
-import org.deeplearning4j.nn.params.BatchNormalizationParamInitializer;
 import org.jspecify.annotations.Nullable;
 import org.nd4j.linalg.learning.config.IUpdater;
 import org.nd4j.linalg.learning.config.Nesterovs;
@@ -22,6 +17,8 @@ import org.quorumsgd.coupling.EqualGains;
 import org.quorumsgd.dl4j.StepCounts;
 import org.quorumsgd.dl4j.TrainableCheck;
 import org.quorumsgd.dl4j.TrainableNetwork;
+import org.quorumsgd.dl4j.Updaters;
+import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.ensemble.QuorumRules;
 import org.quorumsgd.optimise.HeavyBall;
 import org.quorumsgd.optimise.Nesterov;
@@ -32,40 +29,58 @@ import org.quorumsgd.schedule.ConstantSchedule;
 
 /**
  * Algorithm and update rule, from the settings and, where they are silent, from the network. Agents of a network with one {@code Sgd} or
- * {@code Nesterovs} and a plain gradient have Quorum's own rule; with anything else the network's updater moves them, unless the builder
+ * {@code Nesterovs} and a plain gradient have Quorum's own rule, except in {@code spectral}; with anything else the network's updater moves them, unless the builder
  * says how.
  */
 final class TrainingRules {
     /** The share of its way to the quorum that an exchange takes an agent whose updater's learning rate says nothing of distances. */
     private static final double USUAL_SHARE = 0.1;
 
+    private static final int PERIOD_OF_SPECTRAL = 5;
+
     private final MasterSettings settings;
+    private final TrainableNetwork network;
+    private final int agents;
+    private final Algorithm algorithm;
     private final boolean updated;
     private final @Nullable ISchedule given;
     private final IUpdater learningRate;
     private final double momentum;
 
     /** Refuses, all at once, what of the network Quorum cannot do. */
-    TrainingRules(MasterSettings settings, TrainableNetwork network) {
+    TrainingRules(MasterSettings settings, TrainableNetwork network, int agents) {
         this.settings = settings;
-        Map<IUpdater, String> updaters = updaters(network);
+        this.network = network;
+        this.agents = agents;
+        Map<IUpdater, String> updaters = Updaters.of(network);
         IUpdater first =
                 updaters.isEmpty() ? new NoOp() : updaters.keySet().iterator().next();
-        boolean known = updaters.size() == 1 && isKnown(first);
-        updated = settings.momentum == null && !(known && TrainableCheck.isPlain(network));
+        boolean known = updaters.size() == 1 && Updaters.isSgd(first);
+        boolean suitsSpectral = updaters.keySet().stream().allMatch(Updaters::isAdaptive)
+                || updaters.keySet().stream().allMatch(Updaters::isSgd);
+        boolean isOpen = settings.gain == null && settings.momentum == null && agents > 1;
+        algorithm = Objects.requireNonNullElse(
+                settings.algorithm, isOpen && suitsSpectral ? Algorithm.SPECTRAL : Algorithm.QSGD);
+        updated = settings.momentum == null && (isSpectral() || !(known && TrainableCheck.isPlain(network)));
         given = settings.learningRate == null
                 ? settings.learningRateSchedule
                 : new FixedSchedule(settings.learningRate);
         Problems problems = new Problems();
         TrainableCheck.check(network, updated, problems);
+        String all = updaters.entrySet().stream()
+                .map(entry -> entry.getKey() + " of " + entry.getValue())
+                .collect(Collectors.joining(", "));
         if (settings.momentum != null && given == null && !known) {
-            String all = updaters.entrySet().stream()
-                    .map(entry -> entry.getKey() + " of " + entry.getValue())
-                    .collect(Collectors.joining(", "));
             problems.invalid(
                     "updater",
                     all,
                     "one Sgd or Nesterovs with constant momentum for all layers, or a learningRate beside the builder's momentum");
+        }
+        if (isSpectral() && !suitsSpectral) {
+            problems.invalid(
+                    "updater",
+                    all,
+                    "for SPECTRAL either Adam, AdaMax, AMSGrad, Nadam, RmsProp and AdaGrad, or Sgd and Nesterovs with constant momentum");
         }
         problems.throwIfAny();
         learningRate = given != null ? new Sgd(given) : first.hasLearningRate() ? first : new Sgd(1);
@@ -79,15 +94,39 @@ final class TrainingRules {
         return updated;
     }
 
+    private boolean isSpectral() {
+        return algorithm == Algorithm.SPECTRAL;
+    }
+
+    /** Returns the most local steps of a round. */
+    int period() {
+        return Objects.requireNonNullElse(settings.tau, isSpectral() ? PERIOD_OF_SPECTRAL : 1);
+    }
+
+    /** Returns the rounds of a fit. */
+    long rounds(int stepsAnEpoch) {
+        long epochs = settings.epochsPerFit;
+        return isSpectral() ? epochs * (1 + (stepsAnEpoch - 1) / period()) : 1 + (epochs * stepsAnEpoch - 1) / period();
+    }
+
+    NextGradient nextGradient() {
+        return algorithm.beginsAtQuorum() ? NextGradient.WHEN_ASKED : NextGradient.EARLY;
+    }
+
     /** How agents build the network. */
-    TrainableNetwork.Recipe recipe(TrainableNetwork network) {
-        return updated && given != null ? network.recipe().with(given) : network.recipe();
+    TrainableNetwork.Recipe recipe() {
+        TrainableNetwork.Recipe own =
+                updated && given != null ? network.recipe().with(given) : network.recipe();
+        return isSpectral() ? own.withoutMomentum() : own;
     }
 
     QuorumRules quorumRules(StepCounts counts) {
+        if (isSpectral()) {
+            return SpectralRules.of(network, agents, period(), counts, learningRate.getLearningRate(0, 0));
+        }
         return QuorumRules.of(
-                new EqualGains(new ConstantSchedule(settings.algorithm.hasGain() ? gain(counts) : 0)),
-                settings.algorithm == Algorithm.EASGD ? new LowPassFilter() : new InstantMean());
+                new EqualGains(new ConstantSchedule(algorithm.hasGain() ? gain(counts) : 0)),
+                algorithm == Algorithm.EASGD ? new LowPassFilter() : new InstantMean());
     }
 
     private double gain(StepCounts counts) {
@@ -100,46 +139,14 @@ final class TrainingRules {
 
     /** How agents move. */
     AgentRules agentRules(StepCounts counts) {
-        return new AgentRules(optimiser(), new NetworkSchedule(learningRate, counts));
+        NetworkSchedule schedule = new NetworkSchedule(learningRate, counts);
+        return new AgentRules(updated ? new UpdaterStep(schedule) : ownOptimiser(), schedule);
     }
 
-    private Optimiser optimiser() {
-        if (updated) {
-            return new UpdaterStep();
-        }
+    private Optimiser ownOptimiser() {
         if (momentum == 0) {
             return new org.quorumsgd.optimise.Sgd();
         }
         return settings.heavyBall ? new HeavyBall(momentum) : new Nesterov(momentum);
-    }
-
-    /** Those of all trained parameters, each with a layer that has it. */
-    private static Map<IUpdater, String> updaters(TrainableNetwork network) {
-        Map<IUpdater, String> found = new LinkedHashMap<>();
-        for (Layer layer : network.layers()) {
-            org.deeplearning4j.nn.conf.layers.Layer conf = layer.conf().getLayer();
-            if (conf instanceof FrozenLayer || conf instanceof FrozenLayerWithBackprop) {
-                continue;
-            }
-            for (String parameter : layer.paramTable().keySet()) {
-                if (!isStatistic(conf, parameter)) {
-                    found.putIfAbsent(conf.getUpdaterByParam(parameter), "layer " + TrainableCheck.name(layer));
-                }
-            }
-        }
-        return found;
-    }
-
-    private static boolean isKnown(IUpdater updater) {
-        return updater instanceof Sgd
-                || (updater instanceof Nesterovs nesterovs
-                        && nesterovs.getMomentumISchedule() == null
-                        && nesterovs.getMomentumSchedule() == null);
-    }
-
-    private static boolean isStatistic(org.deeplearning4j.nn.conf.layers.Layer conf, String parameter) {
-        return conf instanceof BatchNormalization
-                && !parameter.equals(BatchNormalizationParamInitializer.GAMMA)
-                && !parameter.equals(BatchNormalizationParamInitializer.BETA);
     }
 }

@@ -12,6 +12,7 @@ import org.deeplearning4j.spark.api.RDDTrainingApproach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.nd4j.linalg.learning.config.AdaDelta;
 import org.nd4j.linalg.learning.config.Adam;
 import org.nd4j.linalg.learning.config.IUpdater;
 import org.nd4j.linalg.learning.config.Nesterovs;
@@ -75,7 +76,7 @@ final class MasterSettingsTest {
                         InvalidInputException.class,
                         e -> assertThat(e.problems())
                                 .containsExactlyInAnyOrder(
-                                        "Invalid algorithm: SD_QSGD (expected QSGD, EASGD or NONE: a training master has no validation"
+                                        "Invalid algorithm: SD_QSGD (expected SPECTRAL, QSGD, EASGD or NONE: a training master has no validation"
                                                 + " data to evaluate agents on)",
                                         "Invalid agents: 0 (expected at least 1)",
                                         "Invalid tau: 0 (expected at least 1)",
@@ -102,11 +103,59 @@ final class MasterSettingsTest {
         given.learningRate = 0.2;
         assertThat(rules(given, new Nesterovs(0.3, 0.7)).optimiser()).isEqualTo(new Nesterov(0.7));
         assertThat(rules(given, new Nesterovs(0.3, 0.7)).learningRate().at(5)).isEqualTo(0.2);
-        assertThat(rules(given, new Adam()).optimiser()).isEqualTo(new UpdaterStep());
+        assertThat(rules(given, new Adam()).optimiser()).isInstanceOf(UpdaterStep.class);
         assertThat(rules(given, new Adam()).learningRate().at(5)).isEqualTo(0.2);
         given.momentum = 0.5;
         given.heavyBall = true;
         assertThat(rules(given, new Adam()).optimiser()).isEqualTo(new HeavyBall(0.5));
+    }
+
+    @Test
+    void severalAgentsGetSpectralUnlessSomethingRulesItOut() {
+        assertThat(isSpectral("{}", new Adam(), 2)).isTrue();
+        assertThat(isSpectral("{\"tau\": 3}", new Nesterovs(), 2)).isTrue();
+        assertThat(isSpectral("{}", new Adam(), 1)).isFalse();
+        assertThat(isSpectral("{}", new AdaDelta(), 2)).isFalse();
+        assertThat(isSpectral("{\"gain\": 1}", new Adam(), 2)).isFalse();
+        assertThat(isSpectral("{\"momentum\": 0.5}", new Nesterovs(), 2)).isFalse();
+        // Every master of a release has stored these two.
+        assertThat(isSpectral("{\"algorithm\": \"QSGD\", \"tau\": 1}", new Adam(), 2))
+                .isFalse();
+    }
+
+    @Test
+    void whatSpectralCannotHonourIsRefused() {
+        assertThatThrownBy(() -> isSpectral("{\"algorithm\": \"SPECTRAL\"}", new AdaDelta(), 2))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageContaining("Invalid updater: AdaDelta");
+        assertThatThrownBy(new QuorumTrainingMaster.Builder()
+                        .algorithm(Algorithm.SPECTRAL)
+                        .gain(1)
+                        .momentum(0.5)::build)
+                .hasMessageContaining("Invalid gain: 1.0")
+                .hasMessageContaining("Invalid momentum: 0.5");
+    }
+
+    @Test
+    void theAgentsOfSpectralHaveNoMomentumButTheNetworkKeepsIts() {
+        MultiLayerNetwork network = new MultiLayerNetwork(Programs.layers(new Adam()));
+        network.init();
+
+        String json = new TrainingRules(new MasterSettings(), TrainableNetwork.of(network), 2)
+                .recipe()
+                .json();
+
+        assertThat(json).contains("\"beta1\" : 0.0").doesNotContain("\"beta1\" : 0.9");
+        assertThat(network.getLayerWiseConfigurations().toJson()).doesNotContain("\"beta1\" : 0.0");
+    }
+
+    private static boolean isSpectral(String json, IUpdater updater, int agents) {
+        MultiLayerNetwork network = new MultiLayerNetwork(Programs.layers(updater));
+        network.init();
+        return new TrainingRules(MasterSettings.fromJson(json), TrainableNetwork.of(network), agents)
+                .quorumRules(new StepCounts(0, 0, 0, 10))
+                .rule()
+                .beginsAtQuorum();
     }
 
     @Test
@@ -122,7 +171,7 @@ final class MasterSettingsTest {
                 .setInputType(InputType.feedForward(2))
                 .build());
         network.init();
-        assertThatThrownBy(() -> new TrainingRules(given, TrainableNetwork.of(network)))
+        assertThatThrownBy(() -> new TrainingRules(given, TrainableNetwork.of(network), 2))
                 .isInstanceOf(InvalidInputException.class)
                 .hasMessageContaining("Invalid network: regularization L1Regularization in layer")
                 .hasMessageContaining("Invalid network: gradientNormalization ClipL2PerLayer in layer")
@@ -141,7 +190,7 @@ final class MasterSettingsTest {
                 .backpropType(BackpropType.TruncatedBPTT)
                 .build());
         network.init();
-        assertThatThrownBy(() -> new TrainingRules(new MasterSettings(), TrainableNetwork.of(network)))
+        assertThatThrownBy(() -> new TrainingRules(new MasterSettings(), TrainableNetwork.of(network), 2))
                 .isInstanceOfSatisfying(
                         InvalidInputException.class,
                         e -> assertThat(e.problems())
@@ -154,6 +203,6 @@ final class MasterSettingsTest {
     private static AgentRules rules(MasterSettings settings, IUpdater updater) {
         MultiLayerNetwork network = new MultiLayerNetwork(Programs.layers(updater));
         network.init();
-        return new TrainingRules(settings, TrainableNetwork.of(network)).agentRules(new StepCounts(0, 0, 0, 10));
+        return new TrainingRules(settings, TrainableNetwork.of(network), 1).agentRules(new StepCounts(0, 0, 0, 10));
     }
 }

@@ -34,7 +34,10 @@ import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.dataset.DataSet;
 import org.nd4j.linalg.dataset.api.MultiDataSet;
 import org.nd4j.linalg.factory.Nd4j;
+import org.nd4j.linalg.learning.config.Adam;
 import org.nd4j.linalg.learning.config.Sgd;
+import org.nd4j.linalg.schedule.ExponentialSchedule;
+import org.nd4j.linalg.schedule.ScheduleType;
 import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.dl4j.Dl4jAcceleration;
 import org.quorumsgd.ensemble.DivergedException;
@@ -59,7 +62,7 @@ final class QuorumTrainingMasterTest {
     @Test
     void trainingReducesTheScore() {
         JavaRDD<DataSet> data = spark.parallelize(Programs.examples(200), 3);
-        for (Algorithm algorithm : List.of(Algorithm.QSGD, Algorithm.EASGD, Algorithm.NONE)) {
+        for (Algorithm algorithm : List.of(Algorithm.SPECTRAL, Algorithm.QSGD, Algorithm.EASGD, Algorithm.NONE)) {
             SparkDl4jMultiLayer network = program(
                     spark,
                     master().agents(3).algorithm(algorithm).epochsPerFit(5).tau(2));
@@ -184,6 +187,48 @@ final class QuorumTrainingMasterTest {
             network.fit(data);
             assertThat(network.getNetwork().params().toFloatVector()).isEqualTo(expected);
         }
+    }
+
+    @Test
+    void theDefaultTakesExactlyTheStepsOfItsEpochsHoweverTheyAreCutIntoFits() {
+        JavaRDD<DataSet> data = spark.parallelize(Programs.examples(7 * 2 * BATCH), 2);
+        Adam adam = new Adam(new ExponentialSchedule(ScheduleType.ITERATION, 0.05, 0.9));
+        SparkDl4jMultiLayer once = new SparkDl4jMultiLayer(
+                spark, Programs.layers(adam), master().agents(2).epochsPerFit(3).build());
+        SparkDl4jMultiLayer thrice = new SparkDl4jMultiLayer(
+                spark, Programs.layers(adam), master().agents(2).build());
+        List<Integer> iterations = new ArrayList<>();
+        once.setListeners(new BaseTrainingListener() {
+            @Override
+            public void iterationDone(Model model, int iteration, int epoch) {
+                iterations.add(iteration);
+            }
+        });
+
+        once.fit(data);
+        for (int epoch = 0; epoch < 3; epoch++) {
+            thrice.fit(data);
+        }
+
+        assertThat(iterations).containsExactly(4, 7, 11, 14, 18, 21);
+        assertThat(thrice.getNetwork().params().toFloatVector())
+                .isEqualTo(once.getNetwork().params().toFloatVector());
+    }
+
+    @Test
+    void theDefaultLearnsFasterThanQsgd() {
+        JavaRDD<DataSet> data = spark.parallelize(Programs.examples(20 * 4 * BATCH), 2);
+        SparkDl4jMultiLayer byDefault = new SparkDl4jMultiLayer(
+                spark, Programs.layers(new Adam(0.005)), master().agents(4).build());
+        SparkDl4jMultiLayer qsgd = new SparkDl4jMultiLayer(
+                spark,
+                Programs.layers(new Adam(0.005)),
+                master().agents(4).algorithm(Algorithm.QSGD).build());
+
+        byDefault.fit(data);
+        qsgd.fit(data);
+
+        assertThat(byDefault.calculateScore(data, true)).isLessThan(0.8 * qsgd.calculateScore(data, true));
     }
 
     @Test
@@ -347,7 +392,7 @@ final class QuorumTrainingMasterTest {
 
     @Test
     void statisticsTellOfEveryRoundAndAgent(@TempDir Path folder) throws IOException {
-        SparkDl4jMultiLayer network = program(spark, master().agents(2));
+        SparkDl4jMultiLayer network = program(spark, master().agents(2).tau(1));
         assertThat(network.getSparkTrainingStats()).isNull();
         network.setCollectTrainingStats(true);
         network.fit(spark.parallelize(Programs.examples(4 * BATCH), 2));

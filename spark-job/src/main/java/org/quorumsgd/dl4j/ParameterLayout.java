@@ -98,6 +98,7 @@ record ParameterLayout(List<Block> blocks) {
             for (Map.Entry<String, INDArray> entry : layers[layer].paramTable().entrySet()) {
                 INDArray view = entry.getValue();
                 boolean statistic = batchNorm && STATISTICS.contains(entry.getKey());
+                boolean isWeight = conf.initializer().isWeightParam(conf, entry.getKey());
                 blocks.add(new Block(
                         layer + "_" + entry.getKey(),
                         layer,
@@ -105,8 +106,8 @@ record ParameterLayout(List<Block> blocks) {
                         Math.toIntExact(view.offset() - params.offset()),
                         Math.toIntExact(view.length()),
                         statistic ? Kind.STATISTIC : Kind.PARAMETER,
-                        conf.initializer().isWeightParam(conf, entry.getKey()),
-                        shape(view)));
+                        isWeight,
+                        shape(view, isWeight)));
             }
         }
         blocks.sort(Comparator.comparingInt(Block::offset));
@@ -122,13 +123,13 @@ record ParameterLayout(List<Block> blocks) {
     }
 
     /** Returns the extents in row-major order. A bias may be a matrix of one row. */
-    private static List<Integer> shape(INDArray view) {
+    private static List<Integer> shape(INDArray view, boolean isWeight) {
         List<Integer> shape = new ArrayList<>(
                 LongStream.of(view.shape()).mapToObj(Math::toIntExact).toList());
         if (view.ordering() == 'f') {
             Collections.reverse(shape);
         }
-        return view.isVectorOrScalar() ? List.of(Math.toIntExact(view.length())) : List.copyOf(shape);
+        return view.isVectorOrScalar() && !isWeight ? List.of(Math.toIntExact(view.length())) : List.copyOf(shape);
     }
 
     /** What the parameters, without the statistics, consist of. */

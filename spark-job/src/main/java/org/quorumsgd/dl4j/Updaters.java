@@ -1,5 +1,6 @@
 package org.quorumsgd.dl4j;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -47,9 +48,32 @@ public final class Updaters {
                 || updater instanceof AdaGrad;
     }
 
+    /**
+     * Returns whether they are of one kind and have one momentum. Otherwise no one factor would make up for dropping it, and two that differ only in it
+     * would become equal, which changes how Deeplearning4j lays out their state.
+     */
+    public static boolean canDropMomentum(Collection<IUpdater> updaters) {
+        return (updaters.stream().allMatch(Updaters::isAdaptive)
+                        || updaters.stream().allMatch(Updaters::isSgd))
+                && updaters.stream().mapToDouble(Updaters::momentum).distinct().count() == 1;
+    }
+
+    private static double momentum(IUpdater updater) {
+        if (updater instanceof Adam adam) {
+            return adam.getBeta1();
+        } else if (updater instanceof AdaMax adaMax) {
+            return adaMax.getBeta1();
+        } else if (updater instanceof AMSGrad amsGrad) {
+            return amsGrad.getBeta1();
+        } else if (updater instanceof Nadam nadam) {
+            return nadam.getBeta1();
+        }
+        return updater instanceof Nesterovs nesterovs ? nesterovs.getMomentum() : 0;
+    }
+
     /** Returns the factor by which its momentum lengthens its steps. */
     public static double momentumGain(IUpdater updater) {
-        return updater instanceof Nesterovs nesterovs ? 1 / (1 - nesterovs.getMomentum()) : 1;
+        return isSgd(updater) ? 1 / (1 - momentum(updater)) : 1;
     }
 
     /** Changes the network's configuration. */

@@ -52,8 +52,11 @@ public final class MasterLosses {
         List<Case> cases = List.of(
                 new Case("batch norm, Adam", () -> perceptron(new Adam(), true, seed), images, newImages),
                 new Case("perceptron, Adam", () -> perceptron(new Adam(), false, seed), images, newImages),
-                new Case("perceptron, Nesterovs", () -> perceptron(new Nesterovs(0.05), false, seed), images, newImages),
-                new Case("1 % clicks, ids, Adam", () -> ofClicks(seed), clicks(random, 32_768), clicks(random, 200_000)));
+                new Case(
+                        "perceptron, Nesterovs", () -> perceptron(new Nesterovs(0.05), false, seed), images, newImages),
+                new Case(
+                        "1 % clicks, ids, Adam",
+                        () -> ofClicks(seed), clicks(random, 32_768), clicks(random, 200_000)));
         SparkConf settings = new SparkConf().set("spark.ui.enabled", "false");
         try (JavaSparkContext context = new JavaSparkContext("local[2]", "losses", settings)) {
             for (String agents : List.of(args).subList(2, args.length)) {
@@ -112,7 +115,10 @@ public final class MasterLosses {
 
     private static ComputationGraphConfiguration ofClicks(long seed) {
         return graph(new Adam(0.01), seed)
-                .addLayer("embedding", new EmbeddingLayer.Builder().nIn(IDS).nOut(4).build(), "in")
+                .addLayer(
+                        "embedding",
+                        new EmbeddingLayer.Builder().nIn(IDS).nOut(4).build(),
+                        "in")
                 .addLayer("hidden", dense(4, 32), "embedding")
                 .addLayer("out", output(32, 2), "hidden")
                 .build();
@@ -129,11 +135,19 @@ public final class MasterLosses {
     }
 
     private static Layer dense(int inputs, int outputs) {
-        return new DenseLayer.Builder().nIn(inputs).nOut(outputs).activation(Activation.RELU).build();
+        return new DenseLayer.Builder()
+                .nIn(inputs)
+                .nOut(outputs)
+                .activation(Activation.RELU)
+                .build();
     }
 
     private static Layer output(int inputs, int classes) {
-        return new OutputLayer.Builder().nIn(inputs).nOut(classes).activation(Activation.SOFTMAX).build();
+        return new OutputLayer.Builder()
+                .nIn(inputs)
+                .nOut(classes)
+                .activation(Activation.SOFTMAX)
+                .build();
     }
 
     private static DataSet clicks(Random random, int count) {

@@ -85,7 +85,8 @@ final class Fit {
         int stepsAnEpoch = dealt.stepsAnEpoch();
         StepCounts counts = new StepCounts(firstStep, network.iteration(), network.epoch(), stepsAnEpoch);
         AgentRules agentRules = rules.agentRules(counts);
-        QuorumRules quorumRules = rules.quorumRules(counts);
+        double firstRate = from == null ? rules.firstRate() : from.firstRate();
+        QuorumRules quorumRules = rules.quorumRules(counts, firstRate);
         long rounds = rules.rounds(stepsAnEpoch);
         String name = "fit-" + FITS.incrementAndGet();
         List<Broadcast<AgentState>> sent = new ArrayList<>();
@@ -127,7 +128,8 @@ final class Fit {
                     network,
                     network.parameters(),
                     ensemble.ask("where the agents stand", new TakeState()),
-                    loop.state());
+                    loop.state(),
+                    firstRate);
         } finally {
             sent.forEach(Broadcast::destroy);
         }

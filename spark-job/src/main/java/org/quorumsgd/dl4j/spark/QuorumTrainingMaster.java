@@ -30,7 +30,7 @@ import org.quorumsgd.engine.KryoRequirement;
  * Deeplearning4j's parameter averaging or gradient sharing:
  *
  * <pre>
- *   new SparkDl4jMultiLayer(sc, conf, new QuorumTrainingMaster.Builder().agents(4).gain(1).build())
+ *   new SparkDl4jMultiLayer(sc, conf, new QuorumTrainingMaster.Builder().agents(4).build())
  * </pre>
  *
  * <p><b>Data.</b> The examples of an RDD, in an order that {@code rngSeed} draws, are cut into minibatches of {@code
@@ -41,7 +41,7 @@ import org.quorumsgd.engine.KryoRequirement;
  *
  * <p><b>What of the network's configuration counts.</b> Everything but constraints, truncated backpropagation and layerwise pretraining,
  * which are refused with one line each before any work. Agents move by the network's own updater, such as {@code Adam}, with its clipping,
- * penalties and schedules; its state is theirs, and in the end the network has the mean of it. With one agent the result is that of {@code
+ * penalties and schedules; its state is theirs, and in the end the network has the mean of it (with SPECTRAL, the last gradient in place of a momentum). With one agent the result is that of {@code
  * network.fit} on the same minibatches, to float rounding. Without SPECTRAL, where all layers have one {@code Nesterovs} with constant momentum and nothing
  * but L2 penalties, losses and gradients are the same, and the parameters are x where Deeplearning4j keeps the look-ahead point x + delta v.
  * A momentum in the builder replaces the updater; L1, weight decay and clipping are then refused.
@@ -50,7 +50,7 @@ import org.quorumsgd.engine.KryoRequirement;
  * velocities included: two fits are one fit of two epochs. Otherwise all agents start at the network's parameters. At the end of a
  * fit the network has the quorum variable (with SPECTRAL the agents' mean, as a moving average unless it has batch normalisation) and the mean running statistics, the score is the last round's mean loss.
  *
- * <p><b>Listeners</b> are called in the driver, once a round, with the network as the quorum then is and, in place of examples, an
+ * <p><b>Listeners</b> are called in the driver, once a round, with the network as a fit would then leave it and, in place of examples, an
  * input with as many rows as the agents took in that round, for listeners that count them; nobody calls their
  * {@code onForwardPass}, {@code onGradientCalculation} and {@code onBackwardPass}. Workers' hooks and worker instances do not
  * exist here: {@link #addHook} and {@link #getWorkerInstance} throw.

@@ -25,7 +25,7 @@ final class RoundListeners {
     }
 
     /**
-     * Shows the network as the quorum is after a round, with how far it came as the gradient.
+     * Shows the network as it is reported after a round, with how far it came as the gradient.
      *
      * @param examples that the agents took in it
      */

@@ -20,6 +20,7 @@ import org.quorumsgd.ensemble.AgentLearningRates;
 import org.quorumsgd.ensemble.Judging;
 import org.quorumsgd.ensemble.QuorumRules;
 import org.quorumsgd.ensemble.Reporting;
+import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.NoAveraging;
 import org.quorumsgd.quorum.PolynomialAveraging;
 import org.quorumsgd.schedule.ConstantSchedule;
@@ -31,17 +32,13 @@ import org.quorumsgd.schedule.Steering;
 final class SpectralRules {
     private SpectralRules() {}
 
-    /** @param firstRate that of the network's first iteration */
+    /** @param firstRate that with which the agents have begun */
     static QuorumRules of(TrainableNetwork network, int agents, int period, StepCounts counts, double firstRate) {
         Configuration configuration = ConfigurationLoader.partial(
                 List.of(Setting.of(Keys.ALGORITHM, Algorithm.SPECTRAL), Setting.of(Keys.COUPLING_PERIOD, period)));
         SynchronousRule rule = SynchronousRule.of(configuration);
-        List<IUpdater> updaters = List.copyOf(Updaters.of(network).keySet());
-        Stepping stepping = new Stepping(
-                updaters.stream().allMatch(Updaters::isAdaptive),
-                false,
-                updaters.stream().mapToDouble(Updaters::momentumGain).min().orElse(1),
-                1);
+        IUpdater any = Updaters.of(network).keySet().iterator().next();
+        Stepping stepping = new Stepping(Updaters.isAdaptive(any), false, Updaters.momentumGain(any), 1);
         RoundRule steering = rule.steer(new Steering(Integer.MAX_VALUE, period, agents, 0), configuration, stepping);
         // Running statistics do not suit an average of the parameters.
         boolean hasBatchNorm =
@@ -60,7 +57,7 @@ final class SpectralRules {
                         Reporting.Statistics.MEAN_OF_AGENTS),
                 Groups.ONE,
                 new EpochRounds(steering, counts, firstRate),
-                network.merging(),
+                stepping.isAdaptive() ? network.merging() : Merging.MEAN,
                 Delay.NONE,
                 true);
     }

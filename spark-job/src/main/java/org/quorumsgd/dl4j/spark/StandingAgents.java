@@ -12,8 +12,10 @@ import org.quorumsgd.ensemble.LoopState;
  * @param network that was trained
  * @param reported what the network was given
  * @param states of the agents, in their order
+ * @param firstRate the learning rate with which they have begun
  */
-record StandingAgents(TrainableNetwork network, Model reported, List<AgentState> states, LoopState loop) {
+record StandingAgents(
+        TrainableNetwork network, Model reported, List<AgentState> states, LoopState loop, double firstRate) {
     /** Whether nothing has happened to the network since, and as many agents are to go on. */
     boolean fit(TrainableNetwork next, Model parameters, int agents) {
         return next.network() == network.network() && states.size() == agents && reported.equals(parameters);

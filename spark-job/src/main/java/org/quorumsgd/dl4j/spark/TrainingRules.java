@@ -1,5 +1,6 @@
 package org.quorumsgd.dl4j.spark;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -53,11 +54,12 @@ final class TrainingRules {
         this.network = network;
         this.agents = agents;
         Map<IUpdater, String> updaters = Updaters.of(network);
-        IUpdater first =
-                updaters.isEmpty() ? new NoOp() : updaters.keySet().iterator().next();
+        // A layer may be frozen by a rate of 0.
+        IUpdater first = updaters.keySet().stream()
+                .min(Comparator.comparing(each -> !(each.hasLearningRate() && each.getLearningRate(1, 1) > 0)))
+                .orElseGet(NoOp::new);
         boolean known = updaters.size() == 1 && Updaters.isSgd(first);
-        boolean suitsSpectral = updaters.keySet().stream().allMatch(Updaters::isAdaptive)
-                || updaters.keySet().stream().allMatch(Updaters::isSgd);
+        boolean suitsSpectral = Updaters.canDropMomentum(updaters.keySet());
         boolean isOpen = settings.gain == null && settings.momentum == null && agents > 1;
         algorithm = Objects.requireNonNullElse(
                 settings.algorithm, isOpen && suitsSpectral ? Algorithm.SPECTRAL : Algorithm.QSGD);
@@ -80,7 +82,7 @@ final class TrainingRules {
             problems.invalid(
                     "updater",
                     all,
-                    "for SPECTRAL either Adam, AdaMax, AMSGrad, Nadam, RmsProp and AdaGrad, or Sgd and Nesterovs with constant momentum");
+                    "for SPECTRAL one constant momentum, and either Sgd and Nesterovs or Adam, AdaMax, AMSGrad, Nadam, RmsProp and AdaGrad");
         }
         problems.throwIfAny();
         learningRate = given != null ? new Sgd(given) : first.hasLearningRate() ? first : new Sgd(1);
@@ -120,9 +122,14 @@ final class TrainingRules {
         return isSpectral() ? own.withoutMomentum() : own;
     }
 
-    QuorumRules quorumRules(StepCounts counts) {
+    double firstRate() {
+        return learningRate.getLearningRate(0, 0);
+    }
+
+    /** @param firstRate that of the fit with which the agents have begun, because a program may lower it between fits */
+    QuorumRules quorumRules(StepCounts counts, double firstRate) {
         if (isSpectral()) {
-            return SpectralRules.of(network, agents, period(), counts, learningRate.getLearningRate(0, 0));
+            return SpectralRules.of(network, agents, period(), counts, firstRate);
         }
         return QuorumRules.of(
                 new EqualGains(new ConstantSchedule(algorithm.hasGain() ? gain(counts) : 0)),

@@ -3,10 +3,12 @@ package org.quorumsgd.dl4j.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.deeplearning4j.nn.conf.BackpropType;
 import org.deeplearning4j.nn.conf.GradientNormalization;
 import org.deeplearning4j.nn.conf.constraint.NonNegativeConstraint;
 import org.deeplearning4j.nn.conf.inputs.InputType;
+import org.deeplearning4j.nn.conf.layers.EmbeddingLayer;
 import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
 import org.deeplearning4j.spark.api.RDDTrainingApproach;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,6 +18,7 @@ import org.nd4j.linalg.learning.config.AdaDelta;
 import org.nd4j.linalg.learning.config.Adam;
 import org.nd4j.linalg.learning.config.IUpdater;
 import org.nd4j.linalg.learning.config.Nesterovs;
+import org.nd4j.linalg.learning.config.Sgd;
 import org.nd4j.linalg.schedule.ExponentialSchedule;
 import org.nd4j.linalg.schedule.ScheduleType;
 import org.quorumsgd.agent.AgentRules;
@@ -24,8 +27,10 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.dl4j.Dl4jAcceleration;
 import org.quorumsgd.dl4j.StepCounts;
 import org.quorumsgd.dl4j.TrainableNetwork;
+import org.quorumsgd.dl4j.Updaters;
 import org.quorumsgd.optimise.HeavyBall;
 import org.quorumsgd.optimise.Nesterov;
+import org.quorumsgd.quorum.Merging;
 
 @Tag("native")
 final class MasterSettingsTest {
@@ -124,6 +129,44 @@ final class MasterSettingsTest {
     }
 
     @Test
+    void unequalMomentaRuleSpectralOut() {
+        assertThat(Updaters.canDropMomentum(List.of(new Adam(0.1), new Adam(0.2))))
+                .isTrue();
+        assertThat(Updaters.canDropMomentum(List.of(new Adam(0.1), new Adam(0.1, 0.5, 0.999, 1e-8))))
+                .isFalse();
+        assertThat(Updaters.canDropMomentum(List.of(new Nesterovs(), new Sgd())))
+                .isFalse();
+    }
+
+    @Test
+    void aLayerWithoutARateDoesNotGiveTheSchedule() {
+        MultiLayerNetwork network = new MultiLayerNetwork(Programs.layers(new Adam(0.01)));
+        network.init();
+        network.setLearningRate(0, 0.0);
+
+        assertThat(new TrainingRules(new MasterSettings(), TrainableNetwork.of(network), 2).firstRate())
+                .isEqualTo(0.01);
+    }
+
+    @Test
+    void onlyAnAdaptiveUpdaterHasItsEmbeddingUndiluted() {
+        for (IUpdater updater : List.of(new Adam(), new Nesterovs())) {
+            MultiLayerNetwork network = new MultiLayerNetwork(Programs.common(updater)
+                    .list(new EmbeddingLayer.Builder().nIn(10).nOut(2).build(), Programs.output())
+                    .setInputType(InputType.feedForward(10))
+                    .build());
+            network.init();
+
+            Merging merging = new TrainingRules(new MasterSettings(), TrainableNetwork.of(network), 2)
+                    .quorumRules(new StepCounts(0, 0, 0, 10), 1)
+                    .merging();
+
+            assertThat(merging.embeddings())
+                    .isEqualTo(updater instanceof Adam ? List.of(new Merging.Span(0, 20)) : List.of());
+        }
+    }
+
+    @Test
     void whatSpectralCannotHonourIsRefused() {
         assertThatThrownBy(() -> isSpectral("{\"algorithm\": \"SPECTRAL\"}", new AdaDelta(), 2))
                 .isInstanceOf(InvalidInputException.class)
@@ -153,7 +196,7 @@ final class MasterSettingsTest {
         MultiLayerNetwork network = new MultiLayerNetwork(Programs.layers(updater));
         network.init();
         return new TrainingRules(MasterSettings.fromJson(json), TrainableNetwork.of(network), agents)
-                .quorumRules(new StepCounts(0, 0, 0, 10))
+                .quorumRules(new StepCounts(0, 0, 0, 10), 1)
                 .rule()
                 .beginsAtQuorum();
     }

@@ -18,6 +18,8 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.deeplearning4j.core.loader.impl.SerializedDataSetLoader;
 import org.deeplearning4j.nn.api.Model;
 import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
+import org.deeplearning4j.nn.transferlearning.FineTuneConfiguration;
+import org.deeplearning4j.nn.transferlearning.TransferLearning;
 import org.deeplearning4j.optimize.api.BaseTrainingListener;
 import org.deeplearning4j.optimize.listeners.PerformanceListener;
 import org.deeplearning4j.spark.api.RDDTrainingApproach;
@@ -213,6 +215,27 @@ final class QuorumTrainingMasterTest {
         assertThat(iterations).containsExactly(4, 7, 11, 14, 18, 21);
         assertThat(thrice.getNetwork().params().toFloatVector())
                 .isEqualTo(once.getNetwork().params().toFloatVector());
+    }
+
+    @Test
+    void theDefaultLeavesFrozenLayersAsTheyAre() {
+        MultiLayerNetwork pretrained = new MultiLayerNetwork(Programs.layers(new Adam(0.01)));
+        pretrained.init();
+        MultiLayerNetwork tuned = new TransferLearning.Builder(pretrained)
+                .fineTuneConfiguration(new FineTuneConfiguration.Builder().build())
+                .setFeatureExtractor(0)
+                .build();
+        INDArray frozen = tuned.getParam("0_W").dup();
+        JavaRDD<DataSet> data = spark.parallelize(Programs.examples(200), 2);
+        SparkDl4jMultiLayer network =
+                new SparkDl4jMultiLayer(spark, tuned, master().agents(2).build());
+        double before = network.calculateScore(data, true);
+
+        network.fit(data);
+
+        assertThat(network.getNetwork().getParam("0_W").equalsWithEps(frozen, 1e-7))
+                .isTrue();
+        assertThat(network.calculateScore(data, true)).isLessThan(before);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package org.quorumsgd.dl4j.spark;
 
-import java.util.Optional;
 import org.deeplearning4j.spark.api.RDDTrainingApproach;
 import org.jspecify.annotations.Nullable;
 import org.nd4j.linalg.schedule.ISchedule;
@@ -67,9 +66,7 @@ final class MasterSettings implements Cloneable {
     MasterSettings checked() {
         Problems problems = new Problems();
         if (algorithm != null) {
-            lack(algorithm)
-                    .ifPresent(lack -> problems.invalid(
-                            "algorithm", algorithm, "SPECTRAL, QSGD, EASGD or NONE: a training master " + lack));
+            check(algorithm, problems);
         }
         if (algorithm == Algorithm.SPECTRAL && momentum != null) {
             problems.invalid("momentum", momentum, "none with SPECTRAL, whose quorum variable has the momentum");
@@ -94,14 +91,16 @@ final class MasterSettings implements Cloneable {
         return this;
     }
 
-    /** Returns why a master cannot run an algorithm. */
-    private static Optional<String> lack(Algorithm algorithm) {
-        return switch (algorithm) {
-            case SPECTRAL, QSGD, EASGD, NONE -> Optional.empty();
-            case SD_QSGD -> Optional.of("has no validation data to evaluate agents on");
-            case CUSTOM -> Optional.of("loads no rule");
-            default -> Optional.of(algorithm.runsWithoutClock() ? "has no other outer step" : "trains synchronously");
+    private static void check(Algorithm algorithm, Problems problems) {
+        String lack = switch (algorithm) {
+            case SPECTRAL, QSGD, EASGD, NONE -> null;
+            case SD_QSGD -> "has no validation data to evaluate agents on";
+            case CUSTOM -> "loads no rule";
+            default -> algorithm.runsWithoutClock() ? "has no other outer step" : "trains synchronously";
         };
+        if (lack != null) {
+            problems.invalid("algorithm", algorithm, "SPECTRAL, QSGD, EASGD or NONE: a training master " + lack);
+        }
     }
 
     private static void atLeastOne(Problems problems, String what, int value) {

@@ -80,3 +80,19 @@ def test_a_compiled_loss_has_the_same_graphs_in_every_block(agent):
 
     assert counts[0] > 0
     assert counts == counts[:1] * 3
+
+
+def test_predict_needs_no_column_that_prepare_has_only_looked_for():
+    def prepare(rows):
+        return {f"{name}s": rows[name][:, None] for name in ("anchor", "positive", "shift") if name in rows}
+
+    def predict(module, rows):
+        return module(rows["anchors"]) + rows.get("shifts", 0)
+
+    def loss(module, rows):
+        return (predict(module, rows) - module(rows["positives"])).square().mean()
+
+    parts = {"model": lambda: torch.nn.Linear(1, 1), "loss": loss, "predict": predict, "prepare": prepare}
+    agent = Agent(parts, {name: np.arange(16.0) for name in ("anchor", "positive", "shift")})
+
+    assert agent.layout["inputs"] == ["anchor", "shift"]

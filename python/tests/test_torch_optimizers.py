@@ -162,3 +162,34 @@ def test_one_adamw_in_two_parts_has_the_same_coupled_momentum():
         results.append((agent.findings["traits"]["momentumGain"], agent.service.vectors.values(POSITION).tolist()))
 
     assert results[0] == results[1]
+
+
+@pytest.mark.parametrize("in_epochs", [False, True])
+def test_a_scheduler_of_timm_counts_in_its_own_unit(in_epochs):
+    from timm.scheduler import CosineLRScheduler
+
+    def scheduler(optimizer, steps):
+        return CosineLRScheduler(optimizer, steps, warmup_t=1, warmup_lr_init=1e-3, t_in_epochs=in_epochs)
+
+    parts = functions(optimizer=lambda module: AdamW(module.parameters(), 0.05), scheduler=scheduler)
+    optimizer = parts["optimizer"](module := parts["model"]())
+    own = scheduler(optimizer, 3 if in_epochs else 12)
+    for epoch in range(3):
+        for step in range(4):
+            parts["loss"](module, {"x": X[8 * step :][:8], "y": Y[8 * step :][:8]}).backward()
+            optimizer.step()
+            module.zero_grad()
+            own.step_update(4 * epoch + step + 1)
+        own.step(epoch + 1)
+
+    agent = Agent(parts, COLUMNS)
+    agent.train(epochs=3)
+
+    torch.testing.assert_close(agent.module.state_dict(), module.state_dict())
+
+
+def test_the_plateau_scheduler_of_timm_is_refused_with_its_replacement():
+    from timm.scheduler import PlateauLRScheduler
+
+    with pytest.raises(RejectedError, match=r"PlateauLRScheduler .*PyTorch's ReduceLROnPlateau"):
+        Agent(functions(optimizer=pair, scheduler=lambda optimizer: PlateauLRScheduler(optimizer)), COLUMNS)

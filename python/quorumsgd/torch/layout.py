@@ -98,5 +98,6 @@ class Findings(TypedDict):
     traits: dict[str, Any]
     synchronizedNorm: str | None
     embeddings: list[str]
+    sparse: list[str]
     warnings: list[str]
     fingerprint: Fingerprint

@@ -6,13 +6,13 @@ from typing import Any
 
 import torch
 from torch import Tensor
-from torch.optim import SGD, Adadelta, Adagrad, Adam, Adamax, AdamW, NAdam, Optimizer, RAdam, RMSprop
+from torch.optim import SGD, Adadelta, Adagrad, Adam, Adamax, AdamW, NAdam, Optimizer, RAdam, RMSprop, SparseAdam
 
 from quorumsgd.torch.nested_optimizers import Several, members
 
 # The share of the way to the common momentum that an agent's own goes at each exchange.
 _PULL = 0.75
-_WITH_BETAS = (Adam, AdamW, Adamax, NAdam, RAdam)
+_WITH_BETAS = (Adam, AdamW, Adamax, NAdam, RAdam, SparseAdam)
 _WITH_VELOCITY = (SGD, RMSprop)
 
 

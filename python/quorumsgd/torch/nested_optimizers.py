@@ -6,7 +6,6 @@ from typing import Any
 from unittest import mock
 
 from torch.optim import Optimizer
-from torch.optim.lr_scheduler import ReduceLROnPlateau
 
 from quorumsgd.torch.rejection import RejectedError
 
@@ -54,22 +53,6 @@ class Several(Optimizer):
 
 def members(optimizer: Optimizer) -> list[Optimizer]:
     return optimizer.members if isinstance(optimizer, Several) else [optimizer]
-
-
-class Schedulers:
-    """Several schedulers as one."""
-
-    def __init__(self, schedulers: Sequence[Any]) -> None:
-        self._schedulers = [each for each in schedulers if each is not None]
-        for each in self._schedulers:
-            if isinstance(each, ReduceLROnPlateau):
-                raise RejectedError("scheduler", "a list with ReduceLROnPlateau", "a single one for all optimisers")
-            if not hasattr(each, "step"):
-                raise RejectedError("scheduler", type(each).__name__, "an object with the method step()")
-
-    def step(self) -> None:
-        for each in self._schedulers:
-            each.step()
 
 
 @contextmanager

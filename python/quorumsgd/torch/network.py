@@ -12,7 +12,7 @@ import pyarrow as pa
 import torch
 from torch import Tensor
 
-from quorumsgd.torch import columns, determinism, label_counts, state
+from quorumsgd.torch import columns, determinism, label_counts, sparse, state
 from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.embeddings import Embeddings
 from quorumsgd.torch.empty_means import EmptyMeans
@@ -69,6 +69,9 @@ class Network:
         self._named = dict(self.module.named_parameters())
         self._trained = trained = [tensor["name"] for tensor in layout["parameters"]]
         self.parameters = [self._named[name] for name in trained]
+        tables = sparse.tables(self.module)
+        # The indices of those that belong to sparse embeddings.
+        self.sparse_tables = {index for index, each in enumerate(self.parameters) if id(each) in tables}
         self.guard = WriteGuard(dict(zip(trained, self.parameters, strict=True)))
         self._frozen = {name: each for name, each in self._named.items() if name not in trained}
         for name in self._frozen:
@@ -275,11 +278,15 @@ class Network:
             gradient.tables = self.embeddings.gradients(gradient.tables)
             gradient.squares = {index: table.squares for index, table in gradient.tables.items()}
         gradient.unused = frozenset(index for index, each in enumerate(self.parameters) if each.grad is None)
-        storages = set()
+        storages, entries = set(), {}
         for index, parameter in enumerate(self.parameters):
             values, parameter.grad = parameter.grad, None
             if values is None:
-                values = torch.zeros_like(parameter)
+                values = sparse.no_rows(parameter) if index in self.sparse_tables else torch.zeros_like(parameter)
+            if values.is_sparse:
+                values = values.detach().coalesce()
+                entries[index] = sparse.Entries(values.indices(), values.shape)
+                values = values.to_dense() if gradient.parts is None else values.values()
             elif values.requires_grad or values.layout != torch.strided:
                 values = values.detach().to_dense()
             if gradient.parts is None:
@@ -288,6 +295,7 @@ class Network:
                 storage = values.untyped_storage().data_ptr()
                 gradient.parts.append((values.clone() if storage in storages else values).contiguous())
                 storages.add(storage)
+        gradient.entries = entries
 
     def defined_loss(self, rows: Rows) -> float:
         """Returns the loss, in which a mean over no labels counts as 0 instead of NaN."""

@@ -15,14 +15,15 @@ from torch import Tensor
 from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 from torch.optim.optimizer import _global_optimizer_post_hooks, _global_optimizer_pre_hooks
 
-from quorumsgd.torch import migration, plateau
+from quorumsgd.torch import migration, plateau, sparse
 from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.epochs import epoch_of
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.momentum import CommonMomentum, momentum_gain, without_momentum
-from quorumsgd.torch.nested_optimizers import Schedulers, Several, loading_in_place, members
+from quorumsgd.torch.nested_optimizers import Several, loading_in_place, members
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch.schedulers import Schedulers
 from quorumsgd.torch.vectors import Flat
 
 _CPU = torch.device("cpu")
@@ -72,11 +73,16 @@ def require_no_hidden_scheduler(definition: Definition) -> None:
         create(definition)
 
 
-def is_plain(optimizer: torch.optim.Optimizer) -> bool:
-    """Returns whether it is PyTorch's Adam, AdamW or SGD without additions, whose traits are known."""
+def is_known(optimizer: torch.optim.Optimizer) -> bool:
+    """Returns whether it consists of optimisers whose traits need not be tried."""
+    return all(is_plain(each, (*_KNOWN, torch.optim.SparseAdam, torch.optim.Adagrad)) for each in members(optimizer))
+
+
+def is_plain(optimizer: torch.optim.Optimizer, kinds: tuple[type, ...] = _KNOWN) -> bool:
+    """Returns whether it is PyTorch's Adam, AdamW or SGD without additions."""
     hooks = [each for name, each in vars(optimizer).items() if name.endswith("_hooks")]
     hooks += [_global_optimizer_pre_hooks, _global_optimizer_post_hooks]
-    return type(optimizer) in _KNOWN and "step" not in vars(optimizer) and not any(hooks)
+    return type(optimizer) in kinds and "step" not in vars(optimizer) and not any(hooks)
 
 
 def _step(optimizer: torch.optim.Optimizer) -> None:
@@ -115,7 +121,7 @@ def _fused_on_cpu(optimizer: torch.optim.Optimizer) -> Iterator[None]:
 
 def _suits_fusion(parameter: Tensor, gradient: Tensor) -> bool:
     """The kernel ignores strides."""
-    return parameter.is_cpu and parameter.is_contiguous() and gradient.is_contiguous()
+    return parameter.is_cpu and not gradient.is_sparse and parameter.is_contiguous() and gradient.is_contiguous()
 
 
 def least_state(optimizer: torch.optim.Optimizer) -> int:
@@ -136,35 +142,38 @@ class Stepper:
     def __init__(self, network: Network, steps: int = 1, epoch_steps: float = 1) -> None:
         """`steps` is the length of the run."""
         self._network = network
-        self._every = epoch_steps if network.definition.scheduler_interval == "epoch" else 1
-        self._periods = epoch_of(steps - 1, self._every) + 1
+        self._length = steps, epoch_steps
+        self.interval = network.definition.scheduler_interval or "step"
         self._momentum: CommonMomentum | None = None
         # The `momentum_gain` at the highest of the `factors`, because a scheduler may set the momentum too.
         self.peak_gain: float | None = None
         self._begin()
+        if self._scheduler and self._scheduler.count_epochs and not network.definition.scheduler_interval:
+            self.interval = "epoch"
+            self._begin()
         self.name = " and ".join(type(each).__name__ for each in members(self._optimizer))
         self._initial = VectorFile.of(*self.parts())
 
     def _begin(self) -> None:
-        definition = self._network.definition
+        definition, (steps, epoch_steps) = self._network.definition, self._length
+        self._every = epoch_steps if self.interval == "epoch" else 1
+        self._periods = epoch_of(steps - 1, self._every) + 1
         self._optimizer = create(definition)
         self.is_plain = is_plain(self._optimizer)
         self._rates = [_rate(group) for group in self._optimizer.param_groups]
         self._first = next((index for index, rate in enumerate(self._rates) if rate > 0), 0)
         self.first_rate = self._rates[self._first] or 1.0
         self._steps = 0
-        self._scheduler = None
+        self._scheduler: Schedulers | None = None
         self.plateau: dict[str, Any] | None = None
         if definition.scheduler:
             required = [p for p in inspect.signature(definition.scheduler).parameters.values() if p.default is p.empty]
             length = [self._periods] if len(required) > 1 else []
-            self._scheduler = definition.scheduler(self._optimizer, *length)
-            if isinstance(self._scheduler, ReduceLROnPlateau):  # Its reductions arrive in the rates of the steps.
-                self.plateau, self._scheduler = plateau.describe(self._scheduler, self._rates), None
-            elif isinstance(self._scheduler, list | tuple):
-                self._scheduler = Schedulers(self._scheduler)
-            elif not hasattr(self._scheduler, "step"):
-                raise RejectedError("scheduler", type(self._scheduler).__name__, "an object with the method step()")
+            given = definition.scheduler(self._optimizer, *length)
+            if isinstance(given, ReduceLROnPlateau):  # Its reductions arrive in the rates of the steps.
+                self.plateau = plateau.describe(given, self._rates)
+            else:
+                self._scheduler = Schedulers(given)
 
     @property
     def optimizer(self) -> torch.optim.Optimizer:
@@ -203,13 +212,13 @@ class Stepper:
         rated = [(group, each) for group, each in zip(groups, own, strict=True) if each]
         for group, each in rated:
             group["lr"] = each * scale
-        # Other optimisers may sum in an order that depends on where a gradient lies in memory.
-        gradients = (self.is_plain and gradient.parts) or network.views(gradient)
-        for index, (parameter, view) in enumerate(zip(network.parameters, gradients, strict=True)):
-            parameter.grad = None if index in gradient.unused else view
         with ExitStack() as changes:
             if not has_momentum:
                 changes.enter_context(without_momentum(self._optimizer))
+            gradients = self._gradients(gradient)
+            for index, (parameter, view) in enumerate(zip(network.parameters, gradients, strict=True)):
+                parameter.grad = None if index in gradient.unused else view
+            if not has_momentum:
                 changes.enter_context(_fused_on_cpu(self._optimizer))
             if gradient.tables and self.is_plain and all(group.get("fused") for group in groups):
                 for index in gradient.tables:  # The kernel only reads a gradient, but would mark it as overwritten.
@@ -224,6 +233,17 @@ class Stepper:
             elif scale:
                 group["lr"] /= scale
         self._advance(self._steps + 1)
+
+    def _gradients(self, gradient: Flat) -> list[Tensor]:
+        """Returns one for each parameter. It is sparse where both the model and the optimiser allow that."""
+        # Other optimisers may sum in an order that depends on where a gradient lies in memory.
+        parts = gradient.parts if self.is_plain or gradient.entries else None
+        gradients = list(parts or self._network.views(gradient))
+        accepted = sparse.accepted_by(self._optimizer) if gradient.entries else set()
+        for index, entries in gradient.entries.items():
+            values = entries.holding(gradients[index]) if parts else entries.taken_from(gradients[index])
+            gradients[index] = values if id(self._network.parameters[index]) in accepted else values.to_dense()
+        return gradients
 
     def couple_momentum(self, position: Flat) -> None:
         """Takes the position after an exchange."""

@@ -164,7 +164,7 @@ class Preparer:
         values = self._function(rows)
         if not isinstance(values, Mapping) or not all(isinstance(name, str) for name in values):
             raise RejectedError("result of prepare", type(values).__name__, "a dict from names to tensors or values")
-        return Prepared(dict(values), rows._read, rows._required)
+        return Prepared(dict(values), rows._read, rows._required, rows._sought)
 
 
 @contextmanager

@@ -22,11 +22,12 @@ ID = "_quorum_id:"
 
 
 class Prepared(NamedTuple):
-    """What `prepare` has returned, with the columns that it has read and those that it needs."""
+    """What `prepare` has returned, with the columns that it has read, needed and looked for."""
 
     values: dict[str, Any]
     read: set[str]
     required: set[str]
+    sought: set[str]
 
 
 class Section(NamedTuple):
@@ -74,6 +75,8 @@ class Rows(Mapping[str, Any]):
         self._ahead: dict[str, torch.Tensor] = {}
         self._required: set[str] = set()
         self._read: set[str] = set()
+        # Those that a function has looked for with `get` or `in`, and so may do without.
+        self._sought: set[str] = set()
         self._prepared: Callable[[], Prepared] | None = None
         self._added: set[str] | None = None
         self._micro_batches: list[Rows] = []
@@ -104,10 +107,11 @@ class Rows(Mapping[str, Any]):
         """Waits for `prepare`, and adds its values."""
         progress.advance(self)
         if self._prepared and self._added is None:
-            values, read, required = self._prepared()
+            values, read, required, sought = self._prepared()
             self._added = set(values)
             self._read |= read
             self._required |= required
+            self._sought |= sought
             self._names = [*self._names, *(name for name in values if name not in self._names)]
             self._converted |= tree_map(self._on_device, values)
         return self
@@ -134,9 +138,13 @@ class Rows(Mapping[str, Any]):
             raise KeyError(f"{name} is not among the columns: {', '.join(self._names)}")
         if name not in (self._added or ()):
             self._required.add(name)
-        return self.get(name)
+        return self._value(name, None)
 
     def get(self, name: str, default: Any = None) -> Any:
+        self._sought.add(name)
+        return self._value(name, default)
+
+    def _value(self, name: str, default: Any) -> Any:
         if name in self._names and name not in self._converted:
             # torch.compile fails on Arrow's arrays. Without it, its import would only cost seconds.
             may_compile = torch.compiler.is_compiling() if name in self._ahead else "torch._dynamo" in sys.modules
@@ -154,6 +162,7 @@ class Rows(Mapping[str, Any]):
     _convert_uncompiled = _disable_dynamo(_convert)
 
     def __contains__(self, name: object) -> bool:
+        self._sought.add(str(name))
         return name in self._names
 
     def __iter__(self) -> Iterator[str]:

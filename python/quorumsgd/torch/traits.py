@@ -13,7 +13,7 @@ from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.nested_optimizers import members
 from quorumsgd.torch.network import Network
-from quorumsgd.torch.optimizer import create, is_plain
+from quorumsgd.torch.optimizer import create, is_known
 from quorumsgd.torch.position import Position
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.vectors import Flat
@@ -27,8 +27,9 @@ def of(network: Network, position: Position) -> dict[str, Any]:
     traits: dict[str, Any] = {"adaptive": True, "projects": False, "copies": [], "detached": False}
     if network.definition.optimizer is None:
         return traits
-    if is_plain(create(network.definition)):
-        return traits | {"adaptive": not isinstance(create(network.definition), torch.optim.SGD)}
+    if is_known(optimizer := create(network.definition)):
+        return traits | {"adaptive": not all(isinstance(each, torch.optim.SGD) for each in members(optimizer))}
+    del optimizer
     try:
         _Probe(network, position).find(traits)
     except RejectedError:

@@ -11,6 +11,7 @@ from torch import Tensor
 
 from quorumsgd.torch.embeddings import TableGradient
 from quorumsgd.torch.files import VectorFile
+from quorumsgd.torch.sparse import Entries
 
 # The number of a resident vector, or the values of one that the executor has sent.
 Operand = int | Tensor | VectorFile
@@ -38,9 +39,21 @@ class Flat:
     # Of a gradient, by the index of a part: its sum of squares if that is known, and memory for the next one.
     squares: Mapping[int, float] = MappingProxyType({})
     tables: Mapping[int, TableGradient] = MappingProxyType({})
+    # Of a gradient, by the index of a parameter: where it is sparse. Its part then holds only the values there.
+    entries: Mapping[int, Entries] = MappingProxyType({})
 
     def __init__(self, values: Tensor) -> None:
         self.values = values
+
+    def length(self) -> int:
+        return len(self.values)
+
+    def dense_parts(self) -> list[Tensor]:
+        """Returns the `parts` in the shapes of their parameters."""
+        return [
+            self.entries[index].holding(part).to_dense() if index in self.entries else part
+            for index, part in enumerate(self.parts or [])
+        ]
 
 
 class Unjoined(Flat):
@@ -49,6 +62,9 @@ class Unjoined(Flat):
     def __init__(self, length: int) -> None:
         self._length, self.parts = length, []
 
+    def length(self) -> int:
+        return self._length
+
     def forget(self) -> None:
         """Becomes what it was at the start."""
         vars(self).pop("values", None)
@@ -56,7 +72,7 @@ class Unjoined(Flat):
 
     @cached_property
     def values(self) -> Tensor:  # type: ignore[override]
-        parts, self.parts = self.parts, None
+        parts, self.parts = self.dense_parts(), None
         if parts:
             return torch.cat([part.view(-1) for part in parts])
         return torch.zeros(self._length, dtype=torch.float32, device="cpu")
@@ -117,7 +133,7 @@ class Vectors:
         self._held[y] = Flat(self.values(x).clone()) if isinstance(x, int) else self.flat(x)
 
     def write(self, file: VectorFile, y: int) -> None:
-        file.write(self._held[y].parts or [self.values(y)])
+        file.write(self._held[y].dense_parts() or [self.values(y)])
 
     def free(self, y: int) -> None:
         del self._held[y]
@@ -132,11 +148,13 @@ class Vectors:
             target.parts, target.squares = list(map(_aligned_copy, source.parts)), source.squares
         else:
             target.values.copy_(source.values)
-        target.unused, target.weight = source.unused, source.weight
+        target.unused, target.weight, target.entries = source.unused, source.weight, source.entries
 
     def scale(self, y: int, a: float, begin: int = 0, end: int = sys.maxsize) -> None:
-        self._held[y].squares = {}
-        for part in self._held[y].parts or [self.values(y)]:
+        flat = self._held[y]
+        flat.squares = {}
+        is_whole = begin <= 0 and end >= flat.length()
+        for part in ((is_whole or not flat.entries) and flat.parts) or [flat.values]:
             part.view(-1)[max(begin, 0) : max(end, 0)].mul_(a)
             begin, end = begin - part.numel(), end - part.numel()
 

@@ -23,6 +23,7 @@ from quorumsgd.torch import (
     loss_scale,
     optimizer,
     predictions,
+    sparse,
     state,
     traits,
 )
@@ -105,6 +106,8 @@ def run(
         if not stepper.is_plain:
             stepper.load(VectorFile.of(*stepper.parts()))
             of_optimizer = wrappers.warnings(network, stepper, position, gradient)
+    sparse_names = {index: layout["parameters"][index]["name"] for index in sorted(network.sparse_tables)}
+    of_optimizer += _dense_steps(network, stepper, sparse_names)
     changed = state.differing(unsaved, state.unsaved(module))
     reproducible &= not changed or state.same_bits(expected, _outputs(network, batches[1], position.reset(), buffers))
     of_loss = fingerprint.of_loss(network, sample, batch_size, label, position, reference.buffers, gradient)
@@ -128,6 +131,7 @@ def run(
     optimizer_name, rate = (stepper.name, stepper.first_rate) if stepper else (None, 0)
     optimizer_floats = sum(map(len, stepper.parts())) if stepper else 0
     gain = momentum_gain(stepper.optimizer) if stepper else None
+    interval = stepper.interval if stepper and definition.scheduler else None
     del reference, stepper  # The next step needs their memory.
     found = traits.of(network, position) | {"momentumGain": gain}
     network.load(position.reset(), buffers, training=True)
@@ -157,7 +161,7 @@ def run(
         "predicts": definition.predict is not None,
         "reproducible": reproducible,
         "unsaved": state.differing(unsaved, state.unsaved(module)),
-        "schedulerInterval": (definition.scheduler_interval or "step") if definition.scheduler else None,
+        "schedulerInterval": interval,
         "hasMetrics": has_metrics,
         "prepares": definition.prepare is not None,
         "hasParts": network.parts is not None,
@@ -166,9 +170,21 @@ def run(
         "traits": found,
         "synchronizedNorm": starved_norm,
         "embeddings": _embeddings(module),
+        "sparse": list(sparse_names.values()),
         "warnings": [*definition.adapter.warnings, *of_optimizer, *filter(None, [failed_guess])],
         "fingerprint": fingerprint.of(network, *((of_loss, of_result) if reproducible else ([], []))),
     }
+
+
+def _dense_steps(network: Network, stepper: optimizer.Stepper | None, names: dict[int, str]) -> list[str]:
+    """Returns a warning for each sparse embedding that its optimiser steps as a whole."""
+    accepted = sparse.accepted_by(stepper.optimizer) if stepper else set()
+    return [
+        f"The embedding {name} is sparse, but its optimiser may update all of its rows in each step. SparseAdam, and"
+        " Adagrad or SGD without momentum and weight decay, update only the used ones"
+        for index, name in names.items()
+        if id(network.parameters[index]) not in accepted
+    ]
 
 
 def _embeddings(module: torch.nn.Module) -> list[str]:

@@ -72,7 +72,7 @@ def of_loss(
             moved = Flat(buffers.to(network.device, copy=True))
             loss = network.gradient(network.minibatch(rows), 0, position, moved, gradient)
             found += numbers("loss", f"its value{where}", [torch.tensor(loss)])
-            found += numbers("loss", f"its gradient{where}", gradient.parts or network.views(gradient))
+            found += numbers("loss", f"its gradient{where}", gradient.dense_parts() or network.views(gradient))
     return found
 
 

@@ -8,6 +8,8 @@ import torch
 from torch import Tensor
 from torch.overrides import TorchFunctionMode
 
+from quorumsgd.torch import predictions
+from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
@@ -32,6 +34,9 @@ def describe_predictions(network: Network, batch: pa.RecordBatch, label: str, la
         with suppress(Exception):
             network.predict(network.rows(batch.select([name for name in rows if name != label])))
             inputs.remove(label)
+    for name in sorted(inputs & rows._sought - {label}):
+        if _predicts_alike(network, batch, batch.select([each for each in batch.schema.names if each != name])):
+            inputs.remove(name)
     classifies = (
         label in of_loss._read
         and isinstance(scores, Tensor)
@@ -45,6 +50,17 @@ def describe_predictions(network: Network, batch: pa.RecordBatch, label: str, la
     )
     layout["inputs"], layout["ignoredLabel"] = sorted(inputs), targets.ignored
     layout["label"] = label if classifies else None
+
+
+def _predicts_alike(network: Network, *batches: pa.RecordBatch) -> bool:
+    results = []
+    try:
+        for batch in batches:
+            seed_all(0, network.device)
+            results.append(predictions.to_arrow(network.columns(rows := network.rows(batch)), rows.size, None))
+    except Exception:
+        return False
+    return bool(results[0].equals(results[1]))
 
 
 class _Targets(TorchFunctionMode):

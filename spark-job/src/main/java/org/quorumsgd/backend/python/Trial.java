@@ -65,6 +65,7 @@ public record Trial(
      * @param metricNames those of that dict's numbers and of the function {@code metrics}; null if they are not known yet
      * @param synchronizedNorm the name of a SyncBatchNorm that gets fewer than 16 rows at a time, or null
      * @param embeddings the trained parameters whose rows are looked up
+     * @param sparse those of them that have sparse gradients
      */
     public record Findings(
             Layout layout,
@@ -92,6 +93,7 @@ public record Trial(
             OptimiserTraits traits,
             @Nullable String synchronizedNorm,
             List<String> embeddings,
+            List<String> sparse,
             List<String> warnings,
             Fingerprint fingerprint)
             implements Serializable {

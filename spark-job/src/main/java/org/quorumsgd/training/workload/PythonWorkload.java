@@ -220,7 +220,10 @@ record PythonWorkload(
                 table.fittedSplit().time()));
     }
 
-    /** SGD's mean is not diluted, and a stretched move could leave the optimiser's bounds. The agents of EASGD do not begin near the quorum variable. */
+    /**
+     * SGD's mean is not diluted, and a stretched move could leave the optimiser's bounds. The agents of EASGD do not begin near the quorum variable.
+     * A sparse embedding counts in any case, because a filter would go on moving rows that no agent uses.
+     */
     @Override
     public Merging merging() {
         OptimiserTraits traits = trial.findings().traits();
@@ -233,7 +236,7 @@ record PythonWorkload(
                 : new Merging(
                         spans(
                                 layout.parameters(),
-                                name -> dilutes
+                                name -> (dilutes || trial.findings().sparse().contains(name))
                                         && (!configuration.steersGain() || configuration.pullsAllTheWay())
                                         && trial.findings().embeddings().contains(name)),
                         Stream.concat(

@@ -102,7 +102,9 @@ def _converted(param: Param[Any], value: Any) -> Any:
             return str(value)
         if param.name == "data.positive-class":  # a label of any type
             return str(value)
-        if param.name in ("data.column-kinds", "data.monotone-constraints", "rule") and isinstance(value, dict):
+        if param.name in ("data.column-kinds", "data.monotone-constraints", "rule", "vocabularies") and isinstance(
+            value, dict
+        ):
             return [f"{column}={kind}" for column, kind in value.items()]
         if isinstance(value, bool) and convert in (TypeConverters.toInt, TypeConverters.toFloat):
             raise TypeError

@@ -10,7 +10,7 @@ import pyarrow as pa
 import torch
 from numpy.typing import NDArray
 
-from quorumsgd.torch import determinism, footprint, predictions
+from quorumsgd.torch import determinism, footprint, groups, predictions
 from quorumsgd.torch.columns import RAGGED
 from quorumsgd.torch.network import Network
 
@@ -80,7 +80,7 @@ class Batching:
                 predicted = predicted.take(np.concatenate(regrouped).argsort())
                 change = np.abs(np.log(_padded(lengths, regrouped) / _padded(lengths, plain)))
                 checked = plain[change.argmax() // self._size]
-            if _agree(predicted.take(checked), self._of(rows, [checked]), room.rounding):
+            if agree(predicted.take(checked), self._of(rows, [checked]), room.rounding):
                 return predicted
             cause = "others change the predictions"
         except Exception as error:  # A mistake of the model comes again below.
@@ -88,6 +88,12 @@ class Batching:
         self._keeps_order = True
         print(f"Minibatches keep {self._size} rows in their order, because {cause}", file=sys.stderr)
         return self._of(rows, plain)
+
+    def predict_groups(self, table: pa.Table, sizes: list[int], at_once: int) -> pa.Table:
+        """Does the same for consecutive groups of these sizes, of which so many make a minibatch."""
+        at_once = self._network.definition.evaluated_at_once(at_once)
+        nested = groups.nested(table.combine_chunks().to_batches()[0], sizes)
+        return self._of(nested, np.split(np.arange(len(sizes)), range(at_once, len(sizes), at_once)))
 
     def _regrouped(self, lengths: Numbers, room: _Room) -> list[Numbers]:
         order = (-lengths).argsort(kind="stable")
@@ -153,7 +159,7 @@ def _sizes(column: pa.Array) -> Numbers:
     return np.ones(len(column), np.int64)
 
 
-def _agree(one: pa.Table, other: pa.Table, rounding: float) -> bool:
+def agree(one: pa.Table, other: pa.Table, rounding: float) -> bool:
     pairs = zip(one.columns, other.cast(one.schema).columns, strict=True)
     return all(_are_close(mine.combine_chunks(), theirs.combine_chunks(), rounding) for mine, theirs in pairs)
 

@@ -20,7 +20,7 @@ from torch import Tensor, nn
 from quorumsgd.torch import flash
 from quorumsgd.torch.adapters.base import BUILDING, Adapter, Run
 from quorumsgd.torch.generators import seed_all
-from quorumsgd.torch.layout import Layout
+from quorumsgd.torch.layout import Layout, groups_for
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -53,7 +53,7 @@ class Definition:
         return None if is_replaced and not self.adapter.counts_labels else self.adapter.counts_labels
 
     def at_once(self, batch_size: int) -> int:
-        """Returns the number of rows that go through the module at a time."""
+        """Returns the number of rows, or else of groups, that go through the module at a time."""
         return min(batch_size, self.micro_batch_size or self.adapter.micro_batch_size or batch_size)
 
     def evaluated_at_once(self, batch_size: int) -> int:
@@ -76,6 +76,8 @@ class Definition:
         with flash.replaced(unless_available=gpu is not None) if may_have_flash else nullcontext():
             parts = _parts(reference, content, arguments, partial(seed_all, seed, gpu), run)
             adapter = parts.get("adapter") or Adapter()
+            form = run.form if run else None
+            adapter.sizes = form["sizes"] if form else None
             module = adapter.build(adapter.from_blueprint(run.blueprint) if run and run.blueprint else parts["model"])
         for name, tensor in tensors(module).items():
             if nn.parameter.is_lazy(tensor):
@@ -84,6 +86,8 @@ class Definition:
                 )
         later: dict[str, Any] = {name: parts.get(name) for name in (*_PARTS[4:], *_OPTIONS)}
         later["adapter"] = adapter
+        if later["micro_batch_size"]:
+            later["micro_batch_size"] = groups_for(later["micro_batch_size"], form)
         return Definition(module, parts["loss"], parts.get("predict"), parts.get("optimizer"), seed, **later)
 
 

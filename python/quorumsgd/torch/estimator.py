@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import base64
 import json
-import pickle
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Any
@@ -21,9 +19,8 @@ from quorumsgd.errors import ParameterError, TrainingError
 from quorumsgd.fit_warnings import FitWarnings
 from quorumsgd.params import declare, with_aliases
 from quorumsgd.progress import follow
-from quorumsgd.torch import live_classes, pickling
 from quorumsgd.torch.model import QuorumTorchModel
-from quorumsgd.torch.stage import TorchStage, calling
+from quorumsgd.torch.stage import TorchStage, calling, decoded, encoded, pickled
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -46,6 +43,10 @@ _OF_PRESETS = (
 _KEYS = [key for key in KEYS if not key.name.startswith(_OF_PRESETS)]
 _PARAM_OF_KEY = {key.name: key.name for key in _KEYS} | {
     "data.label-column": "labelCol",
+    "data.vocabularies": "vocabularies",
+    "data.vocabulary-min-count": "vocabulary_min_count",
+    "data.group-column": "group_column",
+    "data.order-column": "order_column",
     "python.threads": "threads",
     "python.device": "device",
     "python.reproducible": "reproducible",
@@ -71,6 +72,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
     ----------
     model : () -> torch.nn.Module
         Builds the model. It is called in every worker, after the random generators have been seeded.
+        If it has an argument, that is a dict with the size of each of the `vocabularies`.
     loss : (model, rows) -> tensor
         Returns the mean loss of a minibatch. `rows` maps column names to values; see `quorumsgd.torch.Rows`.
         It may return a dict with that as "loss" and further numbers, which the run reports.
@@ -94,6 +96,17 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         Accumulates the gradient of each minibatch over parts of so many rows.
     input_cols : list[str], optional
         The columns that the functions need; by default all. * matches any letters and ! excludes.
+    vocabularies : list[str] or dict[str, str], optional
+        The columns of ids, or of lists of ids, that the functions get as indices; 0 is that of all unknown ids.
+        A dict gives each column the name of its vocabulary, which several may share.
+    vocabulary_min_count : int, default 1
+        Ids that are rarer in the training rows count as unknown.
+    group_column : str, optional
+        Rows with an equal value in it are in the same minibatch, and `rows.group_sizes` tells the groups apart.
+    order_column : str, optional
+        Sorts the rows of each group.
+    initial_model : QuorumTorchModel, optional
+        Warm start: a fitted model to continue from. start_from takes the path of a saved one.
     label_col : str, default "label"
         If it holds class numbers and `predict` returns a score for each class, the error rate is reported.
     prediction_col : str, default "prediction"
@@ -130,6 +143,11 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
     maximize = declare("maximize", "The own metric whose highest value selects the model.", str)
     minimize = declare("minimize", "The own metric whose lowest value selects the model.", str)
     micro_batch_size = declare("micro_batch_size", "The rows in each part of a minibatch whose gradients add up.", int)
+    vocabularies = declare("vocabularies", "The columns of ids that the functions get as indices.", list[str])
+    vocabulary_min_count = declare("vocabulary_min_count", "Rarer ids count as unknown.", int)
+    group_column = declare("group_column", "Rows with an equal value in it are in the same minibatch.", str)
+    order_column = declare("order_column", "Sorts the rows of each group.", str)
+    initial_model = declare("initial_model", "Warm start: a fitted model to continue from.")
     threads = declare("threads", "PyTorch's threads in each worker.", int)
     device = declare("device", "The workers' device; auto is the GPU that Spark assigns, and otherwise the CPU.", str)
     reproducible = declare("reproducible", "Whether a model with hidden state is rejected.", bool)
@@ -151,6 +169,11 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         minimize: str | None = None,
         micro_batch_size: int | None = None,
         input_cols: list[str] | None = None,
+        vocabularies: list[str] | dict[str, str] | None = None,
+        vocabulary_min_count: int | None = None,
+        group_column: str | None = None,
+        order_column: str | None = None,
+        initial_model: QuorumTorchModel | None = None,
         label_col: str | None = None,
         prediction_col: str | None = None,
         validation_indicator_col: str | None = None,
@@ -193,7 +216,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         warnings = FitWarnings()
         with calling(dataset) as package:
             _require_room(code, dataset)
-            arguments = self.uid, self._given("resume"), self._given("validationIndicatorCol")
+            arguments = self.uid, self._given("resume"), self._given("validationIndicatorCol"), self._initial_run()
             fit = package.PythonFit(dataset._jdf, code, settings, *arguments)
         with _telling_how_to_continue(fit, "output.dir" in keys, warnings), calling(dataset):
             fitted = QuorumTorchModel(follow(fit.start, warnings.issue, self.progress))
@@ -207,6 +230,18 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         fitted._resetUid(self.uid)
         return fitted.setParams(predictionCol=self._given("predictionCol"))
 
+    def _initial_run(self) -> Any:
+        initial = self._given("initial_model")
+        if initial is None:
+            return None
+        if not isinstance(initial, QuorumTorchModel):
+            raise ParameterError(
+                f"Invalid initial_model: {initial!r} (expected a fitted model; start_from takes a path)"
+            )
+        if path := self._given("start.from"):
+            raise ParameterError(f"Invalid start_from: {path} (expected none, because initial_model is set)")
+        return initial._run
+
     def _pickled_functions(self) -> bytes:
         functions = {name: self._given(name) for name in _FUNCTIONS}
         for name, function in functions.items():
@@ -214,27 +249,23 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
                 raise ParameterError(f"Invalid {name}: {type(function).__name__} (expected a function)")
         if self._given("adapter") is not None:
             functions["adapter"] = self._given("adapter")
-        try:
-            return pickling.dumps(functions | {name: self._given(name) for name in _OPTIONS})
-        except Exception as error:
-            raise ParameterError(
-                f"Invalid model, loss, predict or optimizer: {str(error).splitlines()[0]} "
-                "(expected functions that can be pickled, which rules out the session, DataFrames and open files)"
-            ) from None
+        options = {name: self._given(name) for name in _OPTIONS}
+        return pickled(functions | options, "model, loss, predict or optimizer")
 
     def _saved_params(self) -> dict[str, Any]:
         saved = super()._saved_params()
+        if "initial_model" in saved:
+            raise ParameterError(
+                "Invalid initial_model of an estimator that is saved: a model in memory"
+                " (expected none; save the model and set start_from to its path)"
+            )
         if "adapter" in saved:  # The functions are its methods, so they share one pickle.
             saved["adapter"] = {name: saved.pop(name) for name in (*_FUNCTIONS, "adapter") if name in saved}
-        for name in saved.keys() & {*_FUNCTIONS, "adapter"}:
-            saved[name] = base64.b64encode(pickling.dumps(saved[name])).decode()
-        return saved
+        return encoded(saved, {*_FUNCTIONS, "adapter"})
 
     @classmethod
     def _restored(cls, path: str, params: dict[str, Any]) -> QuorumTorch:
-        with live_classes.restored():
-            for name in params.keys() & {*_FUNCTIONS, "adapter"}:
-                params[name] = pickle.loads(base64.b64decode(params[name]))
+        params = decoded(params, {*_FUNCTIONS, "adapter"})
         return cls().setParams(**params | params.get("adapter", {}))
 
 

@@ -17,6 +17,14 @@ class Direction(_Vector, total=False):
     iterated: bool
 
 
+class Form(TypedDict):
+    numbered: dict[str, str]
+    sizes: dict[str, int]
+    group: str | None
+    order: str | None
+    groupRows: float
+
+
 class _RequiredLayout(TypedDict):
     seed: int
     parameters: list[Described]
@@ -41,6 +49,8 @@ class Layout(_RequiredLayout, total=False):
     packs: bool | None
     derivedColumns: list[str]
     requirements: list[str]
+    form: Form | None
+    predictsGroups: bool
     keepsCompiled: bool
     skipsRecognition: bool
     zeroBatchIndex: bool
@@ -101,3 +111,8 @@ class Findings(TypedDict):
     sparse: list[str]
     warnings: list[str]
     fingerprint: Fingerprint
+
+
+def groups_for(rows: int, form: Form | None) -> int:
+    """Returns how many groups make up a minibatch of about so many rows, as RowForm.java does."""
+    return max(1, int(rows / form["groupRows"] + 0.5)) if form else rows

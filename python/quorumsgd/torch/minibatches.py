@@ -48,7 +48,7 @@ class Minibatches:
             self._made.clear()
         by_step = np.frombuffer(positions, np.int32).reshape(len(keys), -1)
         size, network = by_step.shape[1], self._network
-        is_whole = not network.preparer and network.definition.at_once(size) == size
+        is_whole = not (network.preparer or self._table.has_groups) and network.definition.at_once(size) == size
         steps = max(1, _BLOCK_BYTES // (size * self._table.row_bytes)) if is_whole else 1
         for at in range(0, len(keys), steps):
             self._announced.append(_Block(first_step + at, by_step[at : at + steps], keys[at : at + steps]))

@@ -10,14 +10,16 @@ from typing import TYPE_CHECKING, Any
 from pyspark.ml import Model
 from pyspark.sql import DataFrame
 
-from quorumsgd.errors import InvalidInputError
+from quorumsgd.errors import InvalidInputError, ParameterError
 from quorumsgd.params import declare, with_aliases
 from quorumsgd.results import RunResults
-from quorumsgd.torch.stage import Reader, TorchStage, calling
+from quorumsgd.torch.stage import Reader, TorchStage, calling, decoded, encoded, pickled
 from quorumsgd.usable import Files
 
 if TYPE_CHECKING:
     import torch
+
+    from quorumsgd.torch.vocabulary import Vocabulary
 
 
 @with_aliases
@@ -27,6 +29,7 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
     `load` opens a saved model or the directory of a run with `model.python`. Using either executes its Python code.
     """
 
+    predict = declare("predict", "Function of the model and a minibatch that transform calls in place of the fit's.")
     device = declare("device", "The device of transform; by default the GPU that Spark assigns, if there is one.", str)
     threads = declare("threads", "PyTorch's threads in each worker of transform; by default as in training.", int)
     batch_size = declare("batch_size", "The rows in a call of predict, in their order; by default Quorum chooses.", int)
@@ -41,6 +44,12 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
         from quorumsgd.torch.saved import restore
 
         return restore(self._files())
+
+    def vocabularies(self) -> dict[str, Vocabulary]:
+        """Returns the vocabularies by their names. `indices(ids)` of each gives the indices that the module takes."""
+        from quorumsgd.torch.saved import vocabularies
+
+        return vocabularies(self._files())
 
     def save_pretrained(self, path: str | os.PathLike[str], *, merge: bool = True) -> None:
         """Writes a model of `from_transformers` with its configuration and tokenizer to a local directory.
@@ -79,10 +88,17 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
         return reported | self._json("metrics.json")
 
     def _transform(self, dataset: DataFrame) -> DataFrame:
+        predict = self._paramMap.get(self.getParam("predict"))
+        if not (predict is None or callable(predict)):
+            raise ParameterError(f"Invalid predict: {type(predict).__name__} (expected a function)")
+        function = None if predict is None else pickled(predict, "predict")
         with calling(dataset):
             options = (self._paramMap.get(self.getParam(name)) for name in ("device", "threads", "batch_size"))
-            scored = self._run.transform(dataset._jdf, self.getPredictionCol(), *options)
+            scored = self._run.transform(dataset._jdf, self.getPredictionCol(), *options, function)
             return DataFrame(scored, dataset.sparkSession)
+
+    def _saved_params(self) -> dict[str, Any]:
+        return encoded(super()._saved_params(), {"predict"})
 
     def _save_data(self, path: str) -> None:
         with calling():
@@ -101,4 +117,4 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
     def _restored(cls, path: str, params: dict[str, Any], *, unfinished: bool = False) -> QuorumTorchModel:
         with calling() as package:
             load = package.PythonRun.loadUnfinished if unfinished else package.PythonRun.load
-            return cls(load(path)).setParams(**params)
+            return cls(load(path)).setParams(**decoded(params, {"predict"}))

@@ -108,7 +108,7 @@ class Network:
             batch = columns.with_float_decimals(batch)
         rows = Rows(batch, self.device, step, self.shapes)
         rows.training = training
-        rows._prepared = self.preparer.start(rows.arrow, step, key, training) if self.preparer else None
+        rows._prepared = self.preparer.start(rows._units, step, key, training) if self.preparer else None
         return rows
 
     def minibatch(self, batch: pa.RecordBatch, step: int = 0, key: int = 0) -> Rows:
@@ -118,7 +118,8 @@ class Network:
             return self.rows(batch, step, key, training=True)
         rows = Rows(batch, self.device, step, self.shapes)
         rows._micro_batches = [
-            self.rows(batch.slice(begin, size), step, key + begin, training=True) for begin in range(0, rows.size, size)
+            self.rows(batch.slice(begin, size), step, key + begin, training=True)
+            for begin in range(0, len(batch), size)
         ]
         return rows
 
@@ -303,10 +304,10 @@ class Network:
             return float(self.loss(rows).item())
 
     def _micro_batches(self, rows: Rows) -> Iterator[Rows]:
-        size = self.definition.at_once(rows.size)
-        if rows._micro_batches or size == rows.size:
+        units = rows.size if rows._groups is None else len(rows._groups)
+        if rows._micro_batches or self.definition.at_once(units) == units:
             return iter(rows._micro_batches or [rows])
-        return iter(self.minibatch(rows.arrow, rows.step)._micro_batches)
+        return iter(self.minibatch(rows._units, rows.step)._micro_batches)
 
     def backward(self, rows: Rows, key: int, scale: float = 1) -> Tensor:
         """Returns the loss, and leaves its gradient with the parameters. Micro-batches count by rows or tokens."""

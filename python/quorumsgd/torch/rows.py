@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 from torch._compile import _disable_dynamo
 from torch.utils._pytree import tree_map
 
-from quorumsgd.torch import columns, progress
+from quorumsgd.torch import columns, groups, progress
 from quorumsgd.torch.gather import Gather
 
 # Begins the name of a last column that only errors show (ArrowPartition.java).
@@ -51,6 +51,7 @@ class Rows(Mapping[str, Any]):
         size: The number of rows.
         step: The agent's number of steps before this minibatch; 0 in evaluation and scoring.
         training: Whether the minibatch is trained on, and so may be augmented.
+        group_sizes: The number of rows in each of its groups, which follow each other. Without groups, all are 1.
         device: The device of the model; in `prepare`, the CPU.
     """
 
@@ -62,6 +63,9 @@ class Rows(Mapping[str, Any]):
         shapes: Mapping[str, Sequence[int]] | None = MappingProxyType({}),
     ) -> None:
         self._shapes = shapes
+        self._groups: pa.RecordBatch | None = None
+        if not isinstance(arrow, Section) and groups.are_in(arrow):
+            self._groups, arrow = arrow, groups.flat(arrow)
         self._arrow = arrow
         self.size: int = arrow.num_rows
         self.step = step
@@ -83,6 +87,16 @@ class Rows(Mapping[str, Any]):
         # The position among the minibatches of an evaluation.
         self._index = 0
         self.training = False
+
+    @property
+    def group_sizes(self) -> list[int]:
+        self._sought.add(groups.COLUMN)
+        return [1] * self.size if self._groups is None else groups.sizes(self._groups)
+
+    @property
+    def _units(self) -> pa.RecordBatch:
+        """The batch that may be cut anywhere: its groups, or else its rows."""
+        return self.arrow if self._groups is None else self._groups
 
     @property
     def arrow(self) -> pa.RecordBatch:
@@ -129,7 +143,7 @@ class Rows(Mapping[str, Any]):
 
     def _fresh(self) -> "Rows":
         """Returns the same rows without what a function may have changed in them."""
-        rows = Rows(self._arrow, self.device, self.step, self._shapes)
+        rows = Rows(self._arrow if self._groups is None else self._groups, self.device, self.step, self._shapes)
         rows._prepared, rows.training, rows._index = self._prepared, self.training, self._index
         return rows
 
@@ -194,6 +208,10 @@ class Table:
 
     def __len__(self) -> int:
         return int(self._begins[-1])
+
+    @property
+    def has_groups(self) -> bool:
+        return groups.are_in(self._batches[0])
 
     @cached_property
     def row_bytes(self) -> int:

@@ -13,10 +13,12 @@ from quorumsgd.torch import live_classes, migration
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.generators import kept_generators
-from quorumsgd.torch.layout import Layout
+from quorumsgd.torch.layout import Described, Layout
+from quorumsgd.torch.vocabulary import Vocabulary
 from quorumsgd.usable import Files, files_in, locate
 
 _WEIGHTS = "model.safetensors"
+_VOCABULARIES = "vocabularies.safetensors"
 _TYPES = {"F32": "<f4", "I64": "<i8"}
 
 
@@ -75,25 +77,42 @@ def restore_definition(files: Files) -> Definition:
     return definition
 
 
-def _weights(files: Files, layout: Layout) -> dict[str, np.ndarray[Any, Any]]:
-    """Returns the values of all tensors that training has exchanged, by their names."""
-    content, values = files.read(_WEIGHTS), {}
-    data = 8 + int.from_bytes(content[:8], "little")
+def vocabularies(files: Files) -> dict[str, Vocabulary]:
+    """Returns those of a run by their names."""
+    form = description(files)["layout"].get("form")
+    described: list[Described] = (
+        [{"name": name, "shape": [size]} for name, size in form["sizes"].items()] if form else []
+    )
+    found = _arrays(files, _VOCABULARIES, files.read(_VOCABULARIES), described) if described else {}
+    return {name: Vocabulary(keys) for name, (_, keys) in found.items()}
+
+
+def _arrays(files: Files, file: str, content: Any, described: list[Described]) -> dict[str, tuple[int, Any]]:
+    """Returns some tensors of a safetensors file by their names, each with the place of its first byte."""
+    data, arrays = 8 + int.from_bytes(content[:8], "little"), {}
     try:
         header = json.loads(content[8:data])
-        for tensor in layout["parameters"] + layout["buffers"]:
+        for tensor in described:
             name, shape = tensor["name"], tensor["shape"]
             if name not in header or header[name]["dtype"] not in _TYPES or header[name]["shape"] != shape:
                 raise LookupError(f"no tensor {name} of the shape {shape}")
             begin = data + header[name]["data_offsets"][0]
-            values[name] = np.frombuffer(content, _TYPES[header[name]["dtype"]], math.prod(shape), begin)
+            arrays[name] = begin, np.frombuffer(content, _TYPES[header[name]["dtype"]], math.prod(shape), begin)
     except (LookupError, ValueError, TypeError, RecursionError) as error:
         cause = str(error) if type(error) is LookupError else "damaged"
-        raise files.invalid(_WEIGHTS, cause, "the file that training wrote") from None
+        raise files.invalid(file, cause, "the file that training wrote") from None
+    return arrays
+
+
+def _weights(files: Files, layout: Layout) -> dict[str, np.ndarray[Any, Any]]:
+    """Returns the values of all tensors that training has exchanged, by their names."""
+    content = files.read(_WEIGHTS)
+    arrays = _arrays(files, _WEIGHTS, content, layout["parameters"] + layout["buffers"])
+    values = {name: array for name, (_, array) in arrays.items()}
     # Without checksums, the summary has the hash of the parameters, unless it is that of a first model.
     is_described = files.find("checksums.json") is None and files.find("first/manifest.json") is None
     if is_described and (expected := files.json("summary.json").get("quorum_sha256")):
         length = sum(values[tensor["name"]].nbytes for tensor in layout["parameters"])
-        begin = data + header[layout["parameters"][0]["name"]]["data_offsets"][0]
+        begin, _ = arrays[layout["parameters"][0]["name"]]
         files.require_hash(_WEIGHTS, memoryview(content)[begin : begin + length], expected)
     return values

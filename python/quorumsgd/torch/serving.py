@@ -9,13 +9,15 @@ from typing import Any
 import numpy as np
 import pandas as pd
 import pyarrow as pa
+import pyarrow.compute as pc
 import torch
 
 from quorumsgd.torch.batching import Batching
 from quorumsgd.torch.definition import tensors
+from quorumsgd.torch.layout import Form, groups_for
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
-from quorumsgd.torch.saved import description, restore_definition
+from quorumsgd.torch.saved import description, restore_definition, vocabularies
 from quorumsgd.torch.trial import joined
 from quorumsgd.torch.vectors import Flat
 from quorumsgd.usable import files_in, locate
@@ -36,6 +38,10 @@ class Model:
         self._network.load(Flat(joined(definition.module, layout["parameters"])), Flat(buffers), training=False)
         self._schema = pa.ipc.open_stream(base64.b64decode(saved["schema"])).schema
         self._zone: str = files.json("reading.json")["zone"]
+        form: Form | None = layout.get("form")
+        known = vocabularies(files)
+        self._vocabularies = {column: known[name] for column, name in form["numbered"].items()} if form else {}
+        self._grouping = form if layout.get("predictsGroups") else None
         self._lock = threading.Lock()
 
     def get_raw_model(self) -> torch.nn.Module:
@@ -48,8 +54,28 @@ class Model:
         fields = [field for field in self._schema if field.name in data.columns or field.name in self._network.inputs]
         table = pa.table({field.name: self._column(data[field.name], field) for field in fields})
         with self._lock:
-            result: pd.DataFrame = Batching(self._network, _BATCH_SIZE).predict(table).to_pandas()
+            batching = Batching(self._network, _BATCH_SIZE)
+            found = (
+                self._of_groups(batching, table, self._grouping)
+                if self._grouping
+                else batching.predict(self._numbered(table))
+            )
+        result: pd.DataFrame = found.to_pandas()
         return result.set_axis(self._index(data))
+
+    def _numbered(self, table: pa.Table) -> pa.Table:
+        known = self._vocabularies
+        columns = {name: table[name].combine_chunks() for name in table.column_names}
+        return pa.table({name: known[name].numbered(each) if name in known else each for name, each in columns.items()})
+
+    def _of_groups(self, batching: Batching, table: pa.Table, form: Form) -> pa.Table:
+        keys = [(name, "ascending") for name in (form["group"], form["order"]) if name]
+        order = pc.sort_indices(table, keys, null_placement="at_start").to_numpy()
+        table = table.take(order)
+        sizes = pc.value_counts(table[form["group"]]).field("counts").to_pylist()
+        return batching.predict_groups(self._numbered(table), sizes, groups_for(_BATCH_SIZE, form)).take(
+            order.argsort()
+        )
 
     def _column(self, values: pd.Series, field: pa.Field) -> pa.Array:
         try:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import base64
 import os
+import pickle
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -18,6 +20,7 @@ from quorumsgd import jars
 from quorumsgd.errors import InvalidInputError, ParameterError, TrainingError, one_line
 from quorumsgd.params import KeywordParams
 from quorumsgd.stages import active_session, is_connect
+from quorumsgd.torch import live_classes, pickling
 
 S = TypeVar("S", bound="TorchStage")
 
@@ -48,6 +51,28 @@ def calling(dataset: DataFrame | None = None) -> Iterator[Any]:
     finally:
         for name in properties:
             context.setLocalProperty(name, None)
+
+
+def pickled(functions: Any, names: str) -> bytes:
+    try:
+        return pickling.dumps(functions)
+    except Exception as error:
+        raise ParameterError(
+            f"Invalid {names}: {str(error).splitlines()[0]} "
+            "(expected functions that can be pickled, which rules out the session, DataFrames and open files)"
+        ) from None
+
+
+def encoded(params: dict[str, Any], functions: set[str]) -> dict[str, Any]:
+    """Turns the functions among some parameters into text."""
+    return params | {
+        name: base64.b64encode(pickling.dumps(params[name])).decode() for name in params.keys() & functions
+    }
+
+
+def decoded(params: dict[str, Any], functions: set[str]) -> dict[str, Any]:
+    with live_classes.restored():
+        return params | {name: pickle.loads(base64.b64decode(params[name])) for name in params.keys() & functions}
 
 
 class TorchStage(KeywordParams, HasPredictionCol, MLReadable[Any], MLWritable):

@@ -1,6 +1,7 @@
 """What a library's trainer decides beyond the user's functions."""
 
 import contextlib
+import inspect
 from collections.abc import Iterable, Mapping, Sequence
 from contextvars import ContextVar
 from typing import Any, NamedTuple
@@ -8,7 +9,7 @@ from typing import Any, NamedTuple
 import torch
 from torch import Tensor, nn
 
-from quorumsgd.torch.layout import Layout
+from quorumsgd.torch.layout import Form, Layout
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -27,13 +28,15 @@ class Run(NamedTuple):
     ignores_sft_arguments: bool = False
     plain_texts: bool = False
     cuts_prompt_end: bool = False
+    form: Form | None = None
 
     @staticmethod
     def of(layout: Mapping[str, Any]) -> "Run":
         """Takes a layout, or the part of it that is known before a trial."""
         flags = ["hasFlashAttention", "skipsRecognition", "zeroBatchIndex", "ignoresSftArguments"]
         flags += ["plainTexts", "cutsPromptEnd"]
-        return Run(layout.get("shapes"), layout.get("blueprint"), *(bool(layout.get(name)) for name in flags))
+        run = Run(layout.get("shapes"), layout.get("blueprint"), *(bool(layout.get(name)) for name in flags))  # type: ignore[arg-type]
+        return run._replace(form=layout.get("form"))
 
 
 # Set while the user's code is loaded, so that an adapter knows its run.
@@ -70,6 +73,8 @@ class Adapter:
     evaluated_step = 0
     # The steps of the run, and those of an epoch.
     length: tuple[int, float] = 1000, 1
+    # Those of the run's vocabularies.
+    sizes: Mapping[str, int] | None = None
 
     def __init__(self, model: Any = None, *arguments: Any) -> None:
         self._model, self._arguments = model, (model, *arguments)
@@ -87,13 +92,16 @@ class Adapter:
     def build(self, model: Any) -> Any:
         """Returns an adopted module. The user may have wrapped or replaced the adapter's own function."""
         self._has_adopted = False
-        module = model if isinstance(model, nn.Module) else model()
+        module = model if isinstance(model, nn.Module) else model(*self._arguments_of(model))
         if not isinstance(module, nn.Module):
             raise RejectedError("model", type(module).__name__, "a function that returns a torch.nn.Module")
         if not self._has_adopted:
             self.adopt(module)
         self._has_adopted = True
         return module
+
+    def _arguments_of(self, model: Any) -> list[dict[str, int]]:
+        return [dict(self.sizes)] if self.sizes and required_arguments(model) else []
 
     def adopt(self, module: nn.Module) -> None:
         """Does to a newly built module what the trainer would do before training."""
@@ -157,6 +165,11 @@ class Adapter:
 
     def save_pretrained(self, module: nn.Module, path: str, *, merge: bool) -> None:
         raise RejectedError("model for save_pretrained", type(module).__name__, "one that from_transformers has tuned")
+
+
+def required_arguments(function: Any) -> int:
+    parameters = inspect.signature(function).parameters.values()
+    return sum(each.default is each.empty and each.kind <= each.POSITIONAL_OR_KEYWORD for each in parameters)
 
 
 def uncompiled(module: Any) -> Any:

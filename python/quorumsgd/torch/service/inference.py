@@ -1,5 +1,7 @@
 """Evaluates a model and computes its predictions."""
 
+import pickle
+from dataclasses import replace
 from functools import partial
 
 import pyarrow as pa
@@ -63,6 +65,11 @@ class Inference:
         network, table = self._building.network, self._building.tables[name]
         return determinism.allowing(lambda: evaluation.metrics(network, table, batch_size, key))
 
+    def use_predict(self, pickled: bytes) -> None:
+        """Takes another function in place of the model's `predict`, or that again if there are no bytes."""
+        own = self._building.definition
+        self._building.network.definition = replace(own, predict=pickle.loads(pickled)) if pickled else own
+
     def begin_predictions(self, batch_size: int, is_stated: bool, schema_stream: bytes) -> None:
         """Begins a partition."""
         schema = pa.ipc.open_stream(schema_stream).schema
@@ -71,6 +78,9 @@ class Inference:
     def predict(self, stream: bytes) -> bytes:
         """Returns the predictions for the partition's next rows."""
         return _stream(self._batching.predict(pa.ipc.open_stream(stream).read_all()))
+
+    def predict_groups(self, stream: bytes, sizes: list[int], at_once: int) -> bytes:
+        return _stream(self._batching.predict_groups(pa.ipc.open_stream(stream).read_all(), sizes, at_once))
 
     def predicted_types(self, sample: bytes, batch_size: int) -> bytes:
         """Returns a stream without rows that has the types of the predictions."""

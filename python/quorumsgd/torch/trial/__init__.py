@@ -31,7 +31,7 @@ from quorumsgd.torch.adapters.base import NoPredictionError
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, tensors
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.generators import seed_all
-from quorumsgd.torch.layout import Described, Findings, Layout
+from quorumsgd.torch.layout import Described, Findings, Form, Layout
 from quorumsgd.torch.momentum import momentum_gain
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.notes import Notes
@@ -62,6 +62,7 @@ def run(
     shapes: dict[str, list[int]] | None = None,
     processes: int = 0,
     heaviest: pa.RecordBatch | None = None,
+    form: Form | None = None,
 ) -> tuple[Network, Findings]:
     """Returns the network, with its initial values, and the findings. `heaviest` is only for measuring memory."""
     half = max(1, len(sample) // 2)
@@ -69,6 +70,7 @@ def run(
     first = build()
     inherited_bytes = memory.inherited_bytes(device)
     layout, position, reference, failed_guess = _first_module(first, device, batches, shapes or {})
+    layout["form"] = form
     del first
     gc.collect()  # Two modules may not fit on the device.
 

@@ -8,17 +8,21 @@ import torch
 from torch import Tensor
 from torch.overrides import TorchFunctionMode
 
-from quorumsgd.torch import predictions
+from quorumsgd.torch import batching, groups, predictions
 from quorumsgd.torch.generators import seed_all
-from quorumsgd.torch.layout import Layout
+from quorumsgd.torch.layout import Form, Layout
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch.rows import Rows
+
+_ROUNDING = 1e-4
 
 
 def describe_predictions(network: Network, batch: pa.RecordBatch, label: str, layout: Layout) -> None:
     """Sets the columns that `predict` reads, and the label if it returns a score for each of its classes."""
     if network.definition.predict is None:
         return
+    form = layout.get("form")
     batch = batch.slice(0, network.definition.at_once(batch.num_rows))
     of_loss, targets = network.rows(batch)._ready(), _Targets()
     with torch.no_grad(), targets:
@@ -32,11 +36,14 @@ def describe_predictions(network: Network, batch: pa.RecordBatch, label: str, la
     classes = network.definition.adapter.classes(rows, label)
     if label in inputs:  # rows.items() and **rows read the label without needing it
         with suppress(Exception):
-            network.predict(network.rows(batch.select([name for name in rows if name != label])))
+            network.predict(network.rows(groups.without(batch, label)))
             inputs.remove(label)
     for name in sorted(inputs & rows._sought - {label}):
-        if _predicts_alike(network, batch, batch.select([each for each in batch.schema.names if each != name])):
+        if _predicts_alike(network, batch, groups.without(batch, name)):
             inputs.remove(name)
+    if form and form["group"] and _needs_groups(network, batch, rows, form):
+        layout["predictsGroups"] = True
+        inputs.update(filter(None, (form["group"], form["order"])))
     classifies = (
         label in of_loss._read
         and isinstance(scores, Tensor)
@@ -50,6 +57,21 @@ def describe_predictions(network: Network, batch: pa.RecordBatch, label: str, la
     )
     layout["inputs"], layout["ignoredLabel"] = sorted(inputs), targets.ignored
     layout["label"] = label if classifies else None
+
+
+def _needs_groups(network: Network, batch: pa.RecordBatch, rows: Rows, form: Form) -> bool:
+    """Returns whether `predict` has asked for the groups of these rows, or gives single rows other results."""
+    if groups.COLUMN in rows._sought or form["group"] in rows._read - form["numbered"].keys():
+        return True
+    some = list(range(rows.size))[::-3]
+    try:
+        whole, apart = (
+            pa.Table.from_batches(predictions.of(network, [each], None))
+            for each in (batch, groups.flat(batch).take(some))
+        )
+        return not batching.agree(whole.take(some), apart, _ROUNDING)
+    except Exception:
+        return True
 
 
 def _predicts_alike(network: Network, *batches: pa.RecordBatch) -> bool:

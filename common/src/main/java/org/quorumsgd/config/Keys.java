@@ -577,6 +577,21 @@ public final class Keys {
     public static final Key<Optional<String>> DATA_ID_COLUMN = optionalKey("data.id-column", column())
             .text(
                     "Column that identifies a row. A random split then hashes it alone, and so survives changes to other columns. It is a feature only if data.features names it.");
+    public static final Key<List<String>> DATA_VOCABULARIES = key(
+                    "data.vocabularies",
+                    listOf(text(
+                            "COLUMN or COLUMN=VOCABULARY", text -> text.matches("[^=]*[^=\\s]\\s*(=\\s*\\w+\\s*)?"))),
+                    List.<String>of())
+            .text(
+                    "Columns of ids, or of lists of ids, that a PyTorch model gets as indices. Columns that name the same vocabulary share it, as in [user, item, \"history=item\"].");
+    public static final Key<Integer> DATA_VOCABULARY_MIN_COUNT = key("data.vocabulary-min-count", integerAtLeast(1), 1)
+            .unit("occurrences")
+            .text("An id that is rarer in the training rows gets the index 0, as unknown ids do.");
+    public static final Key<Optional<String>> DATA_GROUP_COLUMN = optionalKey("data.group-column", column())
+            .text(
+                    "Column that names a query, series or other group, whose rows a PyTorch model gets together in one minibatch. Unless another split is stated, groups are held out whole.");
+    public static final Key<Optional<String>> DATA_ORDER_COLUMN = optionalKey("data.order-column", column())
+            .text("Column by which the rows within each group of data.group-column are sorted.");
     public static final Key<Optional<SplitBy>> DATA_SPLIT_BY = optionalKey("data.split-by", oneOf(SplitBy.class))
             .text(
                     "How rows are held out. The default follows the time or entity column, or the run in start.from, and is otherwise random. features hashes the label and the features, and none trains on all rows; these two are for tables only.");

@@ -52,6 +52,11 @@ final class PythonSettings {
         given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.TABLE);
         given.putIfAbsent(Keys.DATA_VALIDATION_FRACTION, VALIDATION_FRACTION);
         given.putIfAbsent(Keys.THEORY_LANCZOS_STEPS, 0);
+        if (value(given, Keys.DATA_GROUP_COLUMN).isPresent()
+                && Stream.of(Keys.DATA_TIME_COLUMN, Keys.DATA_ENTITY_COLUMN, Keys.DATA_SPLIT_BY)
+                        .allMatch(key -> value(stated, key).isEmpty())) {
+            given.put(Keys.DATA_ENTITY_COLUMN, value(given, Keys.DATA_GROUP_COLUMN));
+        }
         if (value(given, Keys.PYTHON_MAXIMIZE).isPresent()
                 || value(given, Keys.PYTHON_MINIMIZE).isPresent()) {
             given.putIfAbsent(Keys.SELECTION_KEEP, KeptModel.BEST);
@@ -116,8 +121,20 @@ final class PythonSettings {
             Stream.of(Keys.PYTHON_MAXIMIZE, Keys.PYTHON_MINIMIZE)
                     .forEach(key -> look.refuse(
                             look.value(key).isPresent(), key, "none without model.python; see selection.metric"));
+            Stream.of(
+                            Keys.DATA_VOCABULARIES,
+                            Keys.DATA_VOCABULARY_MIN_COUNT,
+                            Keys.DATA_GROUP_COLUMN,
+                            Keys.DATA_ORDER_COLUMN)
+                    .forEach(key ->
+                            look.refuse(!look.value(key).equals(key.defaultValue()), key, "none without model.python"));
             return;
         }
+        look.refuse(
+                look.value(Keys.DATA_ORDER_COLUMN).isPresent()
+                        && look.value(Keys.DATA_GROUP_COLUMN).isEmpty(),
+                Keys.DATA_ORDER_COLUMN,
+                "none without data.group-column");
         look.refuse(
                 look.value(Keys.PYTHON_MAXIMIZE).isPresent()
                         && look.value(Keys.PYTHON_MINIMIZE).isPresent(),

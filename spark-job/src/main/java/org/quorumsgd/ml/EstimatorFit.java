@@ -104,7 +104,7 @@ final class EstimatorFit {
                         initialRun()
                                 .map(run -> Setting.of(
                                         Keys.START_FROM,
-                                        Optional.of(initialPath().toString())))
+                                        Optional.of(fit.initial().toString())))
                                 .stream()
                                 .toList());
     }
@@ -128,14 +128,10 @@ final class EstimatorFit {
         });
     }
 
-    private Path initialPath() {
-        return fit.local("-initial");
-    }
-
     private Draft draft(Planner planner, Dataset<Row> rows, Optional<ImageFit> images) throws IOException {
         Optional<TrainedRun> initial = initialRun();
         if (initial.isPresent()) {
-            initial.get().write(fit.temporary(initialPath()), fit.hadoop);
+            initial.get().write(fit.temporary(fit.initial()), fit.hadoop);
         }
         if (images.isEmpty()) {
             return planner.draftTable(table(), rows);

@@ -82,6 +82,11 @@ final class Fit {
         return new Path(hadoop.get("hadoop.tmp.dir"), Durable.TEMPORARY + id + suffix);
     }
 
+    /** Returns where a warm start finds the model that the estimator has in memory. */
+    Path initial() {
+        return local("-initial");
+    }
+
     /** Makes a {@link TemporaryRun} of a directory with a unique name, until the fit ends. */
     String temporary(Path directory) throws IOException {
         atEnd(new TemporaryRun(directory.getFileSystem(hadoop), directory));

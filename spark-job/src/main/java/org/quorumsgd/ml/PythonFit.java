@@ -2,6 +2,7 @@ package org.quorumsgd.ml;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -36,6 +37,7 @@ public final class PythonFit {
     private final Fit fit;
     private final boolean resumes;
     private final Configuration configuration;
+    private final @Nullable PythonRun initial;
 
     /**
      * Checks the parameters.
@@ -44,6 +46,7 @@ public final class PythonFit {
      * @param settings the keys that the user has set, as HOCON
      * @param resume the name of the run to resume or start
      * @param validationColumn the boolean column that is true for the validation rows
+     * @param initial the model that a warm start continues
      */
     public PythonFit(
             Dataset<Row> rows,
@@ -51,7 +54,8 @@ public final class PythonFit {
             String settings,
             String uid,
             @Nullable String resume,
-            @Nullable String validationColumn) {
+            @Nullable String validationColumn,
+            @Nullable PythonRun initial) {
         Config given = ConfigFactory.parseString(settings);
         Optional<String> outputDir =
                 Optional.of(Keys.OUTPUT_DIR.name()).filter(given::hasPath).map(given::getString);
@@ -62,6 +66,10 @@ public final class PythonFit {
         List<Setting> source = new ArrayList<>(List.of(
                 Setting.of(Keys.MODEL_PYTHON, Optional.of(codePath().toString())),
                 Setting.of(Keys.DATA_TABLE, Optional.of(TableOpener.DATA_FRAME))));
+        this.initial = initial;
+        if (initial != null) {
+            source.add(Setting.of(Keys.START_FROM, Optional.of(fit.initial().toString())));
+        }
         List<Setting> defaults = new ArrayList<>(List.of(FitRequest.NO_TEST_ROWS));
         if (validationColumn != null) {
             source.add(Setting.of(Keys.DATA_SPLIT_COLUMN, Optional.of(SPLIT)));
@@ -133,7 +141,10 @@ public final class PythonFit {
         return fit.id;
     }
 
-    private Request request() {
+    private Request request() throws IOException {
+        if (initial != null) {
+            initial.write(fit.temporary(fit.initial()), fit.hadoop);
+        }
         PythonCode.provide(fit.hadoop, codePath().toString(), code);
         Request request = Request.of(configuration, fit.output().toString(), fit.id);
         return resumes ? request.resuming() : request;

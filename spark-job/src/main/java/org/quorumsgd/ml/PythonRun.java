@@ -71,9 +71,12 @@ public final class PythonRun {
 
     /** Writes the run into the directory of a saved model. */
     public void write(String stage) throws IOException {
-        String directory = new Path(stage, SavedRun.IN_STAGE).toString();
-        large.write(directory, hadoop());
-        TrainedRun.write(files, directory, hadoop());
+        write(new Path(stage, SavedRun.IN_STAGE).toString(), hadoop());
+    }
+
+    void write(String directory, Configuration hadoop) throws IOException {
+        large.write(directory, hadoop);
+        TrainedRun.write(files, directory, hadoop);
     }
 
     /** Returns a file of the run, or null. */
@@ -100,23 +103,24 @@ public final class PythonRun {
 
     /** Appends the predictions with the default device, threads and batch size. */
     public Dataset<Row> transform(Dataset<Row> rows, String predictionColumn) {
-        return transform(rows, predictionColumn, null, null, null);
+        return transform(rows, predictionColumn, null, null, null, null);
     }
 
-    /** Appends the predictions to the rows, which the model gets in the types of training. */
+    /** Appends the predictions to the rows, which the model gets in the types of training. A pickled function may take the place of its {@code predict}. */
     public Dataset<Row> transform(
             Dataset<Row> rows,
             String predictionColumn,
             @Nullable String device,
             @Nullable Integer threads,
-            @Nullable Integer batchSize) {
-        Shipped<TrainedModule> trained = shipped();
+            @Nullable Integer batchSize,
+            byte @Nullable [] predict) {
         return PythonScoring.append(
                 rows,
-                trained,
-                trained.model().input(rows, reading),
+                shipped(),
+                reading,
                 predictionColumn,
-                new Predictions.Options(device, threads, batchSize));
+                new Predictions.Options(device, threads, batchSize),
+                predict);
     }
 
     private synchronized Shipped<TrainedModule> shipped() {

@@ -11,6 +11,8 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.backend.python.Layout;
 import org.quorumsgd.backend.python.Predictions;
 import org.quorumsgd.backend.python.TrainedModule;
 import org.quorumsgd.backend.saved.SavedRun;
@@ -47,19 +49,24 @@ public final class PythonScoring implements Scorer {
     /**
      * Appends what a model's {@code predict} returns to the rows, as {@link RowScoring} does for other models.
      *
-     * @param input see {@link TrainedModule#input}
+     * @param reading how training read its table
      * @param predictionName replaces {@link TrainedModule#PREDICTION}
+     * @param predict a pickled function in place of the model's own, or null
      */
     public static Dataset<Row> append(
             Dataset<Row> rows,
             Shipped<TrainedModule> shipped,
-            Column input,
+            Optional<TableReading> reading,
             String predictionName,
-            Predictions.Options options) {
+            Predictions.Options options,
+            byte @Nullable [] predict) {
         TrainedModule trained = shipped.model();
+        Column input = predict == null ? trained.input(rows, reading) : trained.input(rows, reading, List.of());
+        Predictions own = predictions(rows, shipped, input, options);
+        Predictions predictions = predict == null ? own : own.with(predict, rows.select(input));
         List<StructField> fields = new ArrayList<>();
         List<String> taken = new ArrayList<>(List.of(rows.columns()));
-        for (StructField prediction : trained.model().predictions().fields()) {
+        for (StructField prediction : predictions.columns().fields()) {
             String name = trained.columnName(prediction.name(), predictionName);
             if (taken.stream().anyMatch(name::equalsIgnoreCase)) {
                 throw InvalidInputException.of(
@@ -68,8 +75,38 @@ public final class PythonScoring implements Scorer {
             taken.add(name);
             fields.add(DataTypes.createStructField(name, prediction.dataType(), true));
         }
+        return append(rows, List.of(input), fields, trained, predictions, null);
+    }
+
+    /** The first input has the model's columns. Where its {@code predict} needs whole groups, the rows are shuffled and sorted for that. */
+    private static Dataset<Row> append(
+            Dataset<Row> rows,
+            List<Column> inputs,
+            List<StructField> fields,
+            TrainedModule trained,
+            Predictions predictions,
+            PythonPass.@Nullable Counter counter) {
+        Layout layout = trained.model().layout();
+        List<String> present = List.of(predictions.values().fieldNames());
+        boolean mayNeedGroups = layout.predictsGroups() || predictions.predict().length > 0;
+        String group = layout.rowForm().group();
+        if (!mayNeedGroups || group == null || !present.contains(group)) {
+            return RowScoring.append(rows, inputs, fields, new PythonPass(predictions, null, counter));
+        }
+        if (rows.isStreaming()) {
+            throw InvalidInputException.of(
+                    "Invalid rows: a stream (expected a batch, as in foreachBatch, because predict needs whole groups of "
+                            + group + ")");
+        }
+        Column[] order = Stream.of(group, layout.rowForm().order())
+                .filter(name -> name != null && present.contains(name))
+                .map(inputs.get(0)::getField)
+                .toArray(Column[]::new);
         return RowScoring.append(
-                rows, List.of(input), fields, new PythonPass(predictions(rows, shipped, input, options), null));
+                rows.repartition(order[0]).sortWithinPartitions(order),
+                inputs,
+                fields,
+                new PythonPass(predictions, group, counter));
     }
 
     private static Predictions predictions(
@@ -119,6 +156,6 @@ public final class PythonScoring implements Scorer {
                 new InputGaps(predictions.values(), trained.model().layout().inputs()),
                 PredictedClasses.of(trained.model()),
                 new PredictedNumbers(trained.model().predictions()));
-        return RowScoring.append(given.table(), inputs, fields, new PythonPass(predictions, counter));
+        return append(given.table(), inputs, fields, trained, predictions, counter);
     }
 }

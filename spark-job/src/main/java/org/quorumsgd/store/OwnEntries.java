@@ -16,7 +16,7 @@ public final class OwnEntries {
                     "(background|batch|checksums|evaluation|functions|gate|held-out|manifest|metrics|missing|mlflow|model"
                             + "|preparation|python|reading|seen|split|summary|theory)\\.json",
                     "(agents|batch|curves|density|landscape|layers|metrics|order|rounds|simulations|staleness)\\.(csv|parquet)",
-                    "model\\.(onnx|pkl|pt|py|safetensors|zip)|quorum\\.(npy|safetensors)|serving\\.onnx|quorumsgd\\.zip",
+                    "model\\.(onnx|pkl|pt|py|safetensors|zip)|quorum\\.(npy|safetensors)|vocabularies\\.safetensors|serving\\.onnx|quorumsgd\\.zip",
                     "quorum_(serving|torch_serving|usable)(_\\d+)?\\.py|MLmodel|(conda|python_env)\\.yaml",
                     "(refused|requirements|warnings)\\.txt|report\\.html|delivered|checkpoints|__pycache__|\\.events|\\..+\\.held"));
 

@@ -45,6 +45,10 @@ record HeldOutRows(PythonProblem problem, Worker worker) {
     }
 
     private int batchSize() {
-        return problem.configuration().value(Keys.EVALUATION_BATCH_SIZE);
+        return problem.trial()
+                .model()
+                .layout()
+                .rowForm()
+                .groupsFor(problem.configuration().value(Keys.EVALUATION_BATCH_SIZE));
     }
 }

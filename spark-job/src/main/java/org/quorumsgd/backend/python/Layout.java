@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.Serializable;
-import java.nio.FloatBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.data.arrow.RowForm;
 import org.quorumsgd.engine.sharding.DriverVector;
 import org.quorumsgd.platform.disk.FileVector;
 import org.quorumsgd.run.Npy;
@@ -48,6 +48,8 @@ import org.quorumsgd.vector.ZeroVector;
  * @param packs whether a language model gets packed rows; null if nobody has asked for that
  * @param derivedColumns the predicted columns whose names follow that of the column {@code prediction}
  * @param requirements the packages that the model needs beside PyTorch, as pip names them
+ * @param form null if the functions get the table's rows as they are
+ * @param predictsGroups whether {@code predict} needs whole groups
  * @param keepsCompiled whether {@code load_module} leaves the wrappers of {@code torch.compile} in place. No trial sets this or the following.
  * @param skipsRecognition whether a Hugging Face model gets its tokens as given and predicts only logits, whatever its task and its training arguments
  * @param zeroBatchIndex whether Lightning's {@code predict_step} gets the index 0 for every minibatch
@@ -83,6 +85,8 @@ public record Layout(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
         List<String> requirements,
 
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RowForm form,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean predictsGroups,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsCompiled,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean skipsRecognition,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean zeroBatchIndex,
@@ -127,6 +131,10 @@ public record Layout(
                 .toList();
     }
 
+    public RowForm rowForm() {
+        return Objects.requireNonNullElse(form, RowForm.PLAIN);
+    }
+
     boolean hasDirections() {
         return directions != null && !directions.isEmpty();
     }
@@ -151,7 +159,7 @@ public record Layout(
         return QuorumHash.sha256((tensors() + frozenSha256).getBytes(StandardCharsets.UTF_8));
     }
 
-    private List<Safetensors.Tensor> tensors() {
+    List<Safetensors.Tensor> tensors() {
         return Stream.concat(parameters.stream(), buffers.stream()).toList();
     }
 
@@ -215,30 +223,46 @@ public record Layout(
     <T> T read(String file, InputStream in, Function<Model, T> work) throws IOException {
         try (FileVector ofParameters = FileVector.unfilled(dimension());
                 FileVector statistics = FileVector.of(new ZeroVector(statisticsLength()))) {
-            Map<String, Integer> begins = begins(tensors());
-            Map<String, Integer> remainders = begins(integerBuffers());
-            Safetensors.Pieces floats = (tensor, begin, values) -> {
-                int place = Objects.requireNonNull(begins.get(tensor.name())) + begin;
-                boolean isBuffer = place >= dimension();
-                (isBuffer ? statistics : ofParameters)
-                        .write(isBuffer ? place - dimension() : place, FloatBuffer.wrap(values));
-            };
-            Safetensors.read(file, in, tensors(), PIECE_LENGTH, floats, (tensor, values) -> {
-                float[] nearest = new float[values.length];
-                float[] rest = new float[2 * values.length];
-                for (int i = 0; i < values.length; i++) {
-                    nearest[i] = Math.min((float) values[i], Math.nextDown(0x1p63f));
-                    rest[2 * i] = (float) (values[i] - whole(nearest[i]));
-                    rest[2 * i + 1] = (float) (values[i] - whole(nearest[i]) - whole(rest[2 * i]));
-                }
-                floats.take(tensor, 0, nearest);
-                Integer begin = remainders.get(tensor.name());
-                if (begin != null) {
-                    statistics.write(remaindersBegin() + 2 * begin, FloatBuffer.wrap(rest));
-                }
-            });
+            readInto(file, in, this, ofParameters, statistics);
             return work.apply(new Model(ofParameters, statistics));
         }
+    }
+
+    /** Overwrites what the file of a model with another layout has of these tensors; see {@link GrownTensor}. */
+    void readInto(String file, InputStream in, Layout stored, FileVector ofParameters, FileVector statistics)
+            throws IOException {
+        Map<String, Integer> begins = begins(tensors());
+        Map<String, Integer> remainders = begins(integerBuffers());
+        Map<String, GrownTensor> kept = GrownTensor.between(stored.tensors(), tensors());
+        Safetensors.Pieces floats = (tensor, begin, values) -> {
+            GrownTensor grown = kept.get(tensor.name());
+            if (grown != null) {
+                int first = Objects.requireNonNull(begins.get(tensor.name()));
+                boolean isBuffer = first >= dimension();
+                grown.place(
+                        begin,
+                        values,
+                        1,
+                        (place, piece) -> (isBuffer ? statistics : ofParameters)
+                                .write(first - (isBuffer ? dimension() : 0) + place, piece));
+            }
+        };
+        Safetensors.read(file, in, stored.tensors(), PIECE_LENGTH, floats, (tensor, values) -> {
+            float[] nearest = new float[values.length];
+            float[] rest = new float[2 * values.length];
+            for (int i = 0; i < values.length; i++) {
+                nearest[i] = Math.min((float) values[i], Math.nextDown(0x1p63f));
+                rest[2 * i] = (float) (values[i] - whole(nearest[i]));
+                rest[2 * i + 1] = (float) (values[i] - whole(nearest[i]) - whole(rest[2 * i]));
+            }
+            floats.take(tensor, 0, nearest);
+            Integer begin = remainders.get(tensor.name());
+            GrownTensor grown = kept.get(tensor.name());
+            if (begin != null && grown != null) {
+                grown.place(
+                        0, rest, 2, (place, piece) -> statistics.write(remaindersBegin() + 2 * (begin + place), piece));
+            }
+        });
     }
 
     /** Returns where each tensor begins in the vector of them all. */

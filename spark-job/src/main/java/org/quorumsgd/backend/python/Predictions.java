@@ -1,11 +1,17 @@
 package org.quorumsgd.backend.python;
 
 import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.spark.SparkContext;
 import org.apache.spark.SparkFiles;
 import org.apache.spark.TaskContext;
 import org.apache.spark.broadcast.Broadcast;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.types.StructType;
@@ -15,20 +21,31 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.arrow.ArrowInput;
 import org.quorumsgd.data.arrow.ArrowOutput;
+import org.quorumsgd.data.arrow.Numbering;
+import org.quorumsgd.data.arrow.RowForm;
+import org.quorumsgd.data.reading.TaskErrors;
 import org.quorumsgd.engine.AssignedGpu;
 import org.quorumsgd.platform.driver.Shipped;
 
 /**
  * Lets workers compute a model's predictions in Spark's tasks.
  *
- * @param values the columns that a worker gets
+ * @param values the model's columns in the rows
  * @param statedBatchSize null lets {@code batching.py} choose
+ * @param predict a pickled function in place of the model's own, or empty
+ * @param columns those that it returns
  */
+@SuppressWarnings("ArrayRecordComponent") // nobody compares them
 public record Predictions(
         Broadcast<TrainedModule> sent,
         Interpreter interpreter,
         StructType values,
-        @Nullable Integer statedBatchSize) implements Serializable {
+        @Nullable Integer statedBatchSize,
+        byte[] predict,
+        StructType columns)
+        implements Serializable {
+    private static final int SAMPLE = 16;
+
     /** What the user has stated for inference. Null leaves a choice to Quorum. */
     public record Options(
             @Nullable String device,
@@ -57,7 +74,50 @@ public record Predictions(
         Interpreter interpreter = Interpreter.of(context, trained.configuration())
                 .importing(trained.model().code())
                 .forScoring(options.device, options.threads);
-        return new Predictions(shipped.in(context), interpreter, values, options.batchSize);
+        Numbering.schema(
+                values, trained.model().layout().rowForm().numbered()); // It rejects a column before any task does.
+        return new Predictions(
+                shipped.in(context),
+                interpreter,
+                values,
+                options.batchSize,
+                new byte[0],
+                trained.model().predictions());
+    }
+
+    /**
+     * Returns those of another function, whose columns a task finds on the first rows.
+     *
+     * @param inputs has the struct of the {@link #values} as its only column
+     */
+    public Predictions with(byte[] function, Dataset<Row> inputs) {
+        if (inputs.isStreaming()) {
+            throw InvalidInputException.of(
+                    "Invalid rows: a stream (expected a batch, as in foreachBatch, because they show the types of another predict)");
+        }
+        Predictions untyped = new Predictions(sent, interpreter, values, statedBatchSize, function, columns);
+        List<byte[]> types = TaskErrors.unwrapped(() -> inputs.limit(SAMPLE)
+                .coalesce(1)
+                .queryExecution()
+                .toRdd()
+                .toJavaRDD()
+                .mapPartitions(untyped::types)
+                .collect());
+        if (types.isEmpty()) {
+            throw InvalidInputException.of(
+                    "Invalid rows: none (expected some, which show the types of another predict)");
+        }
+        return new Predictions(sent, interpreter, values, statedBatchSize, function, ArrowInput.schema(types.get(0)));
+    }
+
+    private Iterator<byte[]> types(Iterator<InternalRow> rows) {
+        List<UnsafeRow> sample = new ArrayList<>();
+        rows.forEachRemaining(
+                row -> sample.add((UnsafeRow) row.getStruct(0, values.size()).copy()));
+        return Stream.of(sample)
+                .filter(some -> !some.isEmpty())
+                .map(some -> open().types(some))
+                .iterator();
     }
 
     /** Takes a worker until the current task ends. */
@@ -89,6 +149,8 @@ public record Predictions(
         private final Worker worker;
         private final int batchSize;
         private final StructType values;
+        private final Numbering numbering;
+        private final RowForm form;
         private final UnsafeProjection copyPrediction;
         private long wantedRows;
         private long predictionBytes;
@@ -96,12 +158,14 @@ public record Predictions(
 
         private OfTask(Predictions of) {
             TrainedModule trained = of.sent.value();
-            StructType predictions = trained.model().predictions();
+            StructType predictions = of.columns;
             this.batchSize = of.statedBatchSize != null
                     ? of.statedBatchSize
                     : trained.configuration().value(Keys.EVALUATION_BATCH_SIZE);
             this.wantedRows = Math.max(FIRST_ROWS, (long) FIRST_MINIBATCHES * batchSize);
-            this.values = of.values;
+            this.form = trained.model().layout().rowForm();
+            this.values = Numbering.schema(of.values, form.numbered());
+            this.numbering = new Numbering(of.values, form.numbered(), trained.vocabularies());
             this.copyPrediction = UnsafeProjection.create(predictions);
             // A JVM in local mode may see several Spark contexts, which have their own files.
             Object model = List.of(SparkFiles.getRootDirectory(), of.sent.id(), of.interpreter);
@@ -113,6 +177,7 @@ public record Predictions(
                     worker.close();
                 }
             });
+            worker.send("use_predict", (Object) of.predict);
             worker.send(
                     "begin_predictions",
                     batchSize,
@@ -127,10 +192,31 @@ public record Predictions(
         }
 
         /** Returns one row of predictions for each given row. There must be one. */
-        public List<UnsafeRow> of(Iterable<UnsafeRow> rows) {
+        public List<UnsafeRow> of(Stream<UnsafeRow> rows) {
+            return predicted(ask("predict", (Object) stream(rows)));
+        }
+
+        /** Does the same for consecutive groups of these sizes. */
+        public List<UnsafeRow> ofGroups(Stream<UnsafeRow> rows, List<Integer> sizes) {
+            return predicted(ask("predict_groups", stream(rows), sizes, form.groupsFor(batchSize)));
+        }
+
+        private byte[] types(List<UnsafeRow> rows) {
+            return ask("predicted_types", stream(rows.stream()), batchSize);
+        }
+
+        private byte[] stream(Stream<UnsafeRow> rows) {
+            return ArrowOutput.bytes(values, rows.map(numbering::apply)::iterator);
+        }
+
+        private byte[] ask(String function, Object... arguments) {
             sound = false;
-            byte[] answer = worker.ask(byte[].class, "predict", (Object) ArrowOutput.bytes(values, rows));
+            byte[] answer = worker.ask(byte[].class, function, arguments);
             sound = true;
+            return answer;
+        }
+
+        private List<UnsafeRow> predicted(byte[] answer) {
             List<UnsafeRow> predicted = ArrowInput.rows(answer, copyPrediction);
             predictionBytes = answer.length / predicted.size();
             wantedRows = Math.max(wantedRows, Math.min(MOST_ROWS, 4 * wantedRows));

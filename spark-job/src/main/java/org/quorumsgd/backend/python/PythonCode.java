@@ -18,6 +18,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.PerCommand;
+import org.quorumsgd.data.arrow.RowForm;
 
 /**
  * The user's code, as {@code model.python} names it.
@@ -83,6 +84,7 @@ public record PythonCode(String reference, byte[] content, List<String> argument
     /** What the code may know of its run, as {@code Run} in {@code adapters/base.py}. See {@link Layout}. */
     record Run(
             @Nullable Map<String, List<Integer>> shapes,
+            @Nullable RowForm form,
             @Nullable String blueprint,
             boolean hasFlashAttention,
             boolean skipsRecognition,
@@ -92,8 +94,13 @@ public record PythonCode(String reference, byte[] content, List<String> argument
             boolean cutsPromptEnd)
             implements Serializable {
         /** Returns that of a model which is to be trained. */
-        static Run of(Map<String, List<Integer>> shapes) {
-            return new Run(shapes, null, false, false, false, false, false, false);
+        static Run of(Map<String, List<Integer>> shapes, RowForm form) {
+            return new Run(
+                    shapes, form.equals(RowForm.PLAIN) ? null : form, null, false, false, false, false, false, false);
+        }
+
+        RowForm rowForm() {
+            return Objects.requireNonNullElse(form, RowForm.PLAIN);
         }
 
         /** Returns that of an agent. */
@@ -109,6 +116,7 @@ public record PythonCode(String reference, byte[] content, List<String> argument
         private static Run of(Layout layout, @Nullable String blueprint, boolean hasFlashAttention) {
             return new Run(
                     layout.shapes(),
+                    layout.form(),
                     blueprint,
                     hasFlashAttention,
                     layout.skipsRecognition(),

@@ -17,6 +17,7 @@ import org.quorumsgd.backend.saved.ModelWriter;
 import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.PythonArguments;
+import org.quorumsgd.data.arrow.Vocabularies;
 import org.quorumsgd.run.Checksums;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.ModelCard;
@@ -167,6 +168,17 @@ public record PythonModel(
                 verifyBySummary(run.directory(), path, values.parameters());
             }
             return values;
+        }
+    }
+
+    /** @throws InvalidInputException if the run's file of them is damaged */
+    Vocabularies vocabularies(SavedRun run) throws IOException {
+        if (layout.rowForm().sizes().isEmpty()) {
+            return Vocabularies.NONE;
+        }
+        run.verify(Vocabularies.FILE);
+        try (InputStream in = run.directory().open(Vocabularies.FILE)) {
+            return Vocabularies.read(run.directory().path() + "/" + Vocabularies.FILE, in, layout.rowForm());
         }
     }
 

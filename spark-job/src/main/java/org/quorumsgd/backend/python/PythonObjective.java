@@ -14,6 +14,7 @@ import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.arrow.ArrowPartitions;
+import org.quorumsgd.data.arrow.RowForm;
 import org.quorumsgd.model.learning.BatchSampler;
 import org.quorumsgd.model.learning.DistinctRows;
 import org.quorumsgd.random.Purpose;
@@ -62,9 +63,10 @@ final class PythonObjective implements Objective {
             worker.map(split.label(), List.of(rows.heldOut(agent, split)));
         }
         List<Integer> batchSizes = configuration.value(Keys.BATCH_SIZES);
+        RowForm form = problem.trial().model().layout().rowForm();
         BatchSampler sampler = new BatchSampler(
                 size,
-                batchSizes.isEmpty() ? configuration.value(Keys.BATCH_SIZE) : batchSizes.get(agent),
+                form.groupsFor(batchSizes.isEmpty() ? configuration.value(Keys.BATCH_SIZE) : batchSizes.get(agent)),
                 epoch -> streams.stream(Purpose.SAMPLING, agent, epoch),
                 rows.agents(),
                 configuration.value(Keys.SHUFFLE));
@@ -74,8 +76,9 @@ final class PythonObjective implements Objective {
                 step -> streams.key(Purpose.LAYERS, agent, step),
                 problem.trial().findings().prepares() ? problem.interpreter().preparers() + 1 : 0,
                 problem.scheduler().steps());
-        int probed =
-                (int) Math.min(size, (configuration.value(Keys.PROBE_BATCH_SIZE) + rows.agents() - 1L) / rows.agents());
+        int probed = (int) Math.min(
+                size,
+                (form.groupsFor(configuration.value(Keys.PROBE_BATCH_SIZE)) + rows.agents() - 1L) / rows.agents());
         this.probeRows = DistinctRows.of(streams.stream(Purpose.PROBE, agent, 0), size, probed);
     }
 

@@ -41,7 +41,9 @@ public record PythonProblem(
                     .mapToLong(rows::trainingRows)
                     .sum();
             throw InvalidInputException.of("Invalid " + Keys.AGENTS.name() + ": " + rows.agents()
-                    + " (expected fewer for " + all + " training rows: one agent has none)");
+                    + " (expected fewer for " + all
+                    + (trial.model().layout().rowForm().group() == null ? " training rows" : " groups of training rows")
+                    + ": one agent has none)");
         }
         return this;
     }

@@ -28,6 +28,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.arrow.ArrowColumns;
+import org.quorumsgd.data.arrow.Vocabularies;
 import org.quorumsgd.data.reading.TableReading;
 import org.quorumsgd.run.Checksums;
 
@@ -37,7 +38,8 @@ import org.quorumsgd.run.Checksums;
  * @param configuration of its run
  */
 @DefaultSerializer(JavaSerializer.class) // Kryo by itself cannot make lists that do not change
-public record TrainedModule(Configuration configuration, PythonModel model, Model values) implements Serializable {
+public record TrainedModule(Configuration configuration, PythonModel model, Model values, Vocabularies vocabularies)
+        implements Serializable {
 
     /** The name of the column of a {@code predict} that returns no dict. */
     public static final String PREDICTION = "prediction";
@@ -66,7 +68,7 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
     public static TrainedModule read(SavedRun run) throws IOException {
         PythonModel.requireFamily(run);
         PythonModel model = PythonModel.read(run);
-        return new TrainedModule(run.configuration(), model, model.values(run));
+        return new TrainedModule(run.configuration(), model, model.values(run), model.vocabularies(run));
     }
 
     /**
@@ -84,10 +86,12 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
         PythonModel model = PythonModel.read(run);
         Configuration configuration = run.configuration();
         run.verify(PythonModel.WEIGHTS);
+        Vocabularies vocabularies = model.vocabularies(run);
         return () -> {
             try (InputStream in =
                     Files.newInputStream(copies.apply(PythonModel.WEIGHTS).orElseThrow())) {
-                return new TrainedModule(configuration, model, model.layout().read(PythonModel.WEIGHTS, in));
+                return new TrainedModule(
+                        configuration, model, model.layout().read(PythonModel.WEIGHTS, in), vocabularies);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -113,6 +117,11 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
             throw InvalidInputException.of(
                     "Invalid model: it has no predict function (expected one that was trained with predict)");
         }
+        return input(rows, reading, model.layout().inputs());
+    }
+
+    /** Does the same for a function that needs these columns. */
+    public Column input(Dataset<Row> rows, Optional<TableReading> reading, List<String> required) {
         StructType schema = rows.schema();
         Problems problems = new Problems();
         List<Column> values = new ArrayList<>();
@@ -123,7 +132,7 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
                         .orElseGet(() -> ArrowColumns.named(field.get().name()));
                 value = model.localTimes().contains(name) ? value.cast(DataTypes.TimestampNTZType) : value;
                 values.add(ArrowColumns.plain(value, field.get().dataType()).as(name));
-            } else if (model.layout().inputs().contains(name)) {
+            } else if (required.contains(name)) {
                 problems.invalid("column " + name, "none", "the column that the model was trained with");
             }
         }

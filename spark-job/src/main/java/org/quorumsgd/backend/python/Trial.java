@@ -1,8 +1,6 @@
 package org.quorumsgd.backend.python;
 
-import java.io.IOException;
 import java.io.Serializable;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -10,12 +8,11 @@ import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
-import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelSettings;
-import org.quorumsgd.data.arrow.ArrowTable;
+import org.quorumsgd.data.arrow.AgentRows;
 import org.quorumsgd.engine.sharding.DriverVector;
 import org.quorumsgd.engine.sharding.ShardsLostException;
 import org.quorumsgd.engine.sharding.SliceId;
@@ -148,10 +145,10 @@ public record Trial(
             Configuration configuration,
             Interpreter interpreter,
             PythonCode code,
-            ArrowTable table,
+            AgentRows rows,
             ModelSize.Admission admission,
             Runnable meanwhile) {
-        TrialTask trial = TrialTask.of(context, configuration, code, table, admission);
+        TrialTask trial = TrialTask.of(context, configuration, code, rows, admission);
         try {
             for (int attempt = 1; ; attempt++) {
                 try {
@@ -204,20 +201,16 @@ public record Trial(
     }
 
     /** Returns this trial with the trained values of an earlier run as the start of all agents. */
-    public Trial startedFrom(SavedRun run) {
-        try {
-            Model values = model.values(run);
-            if (!PythonModel.read(run)
-                    .layout()
-                    .frozenSha256()
-                    .equals(model.layout().frozenSha256())) {
-                throw InvalidInputException.of("Invalid " + Keys.START_FROM.name() + ": "
-                        + run.directory().path()
-                        + " (expected a run with the same frozen parameters; random ones need the same seed)");
-            }
-            return new Trial(model, findings, settings, List.of(values), null, sample, size, machine, id);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    public Trial startedFrom(EarlierModel earlier) {
+        return new Trial(
+                model,
+                findings,
+                settings,
+                List.of(earlier.startOf(model, starts.get(0))),
+                null,
+                sample,
+                size,
+                machine,
+                id);
     }
 }

@@ -15,9 +15,9 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.ModelSettings;
 import org.quorumsgd.config.StartPoint;
+import org.quorumsgd.data.arrow.AgentRows;
 import org.quorumsgd.data.arrow.ArrowInput;
 import org.quorumsgd.data.arrow.ArrowOutput;
-import org.quorumsgd.data.arrow.ArrowTable;
 import org.quorumsgd.engine.sharding.DriverVector;
 import org.quorumsgd.platform.disk.FileVector;
 import org.quorumsgd.platform.resources.Machine;
@@ -29,7 +29,7 @@ import org.quorumsgd.vector.Vector;
 /**
  * What an executor needs for a {@link Trial}, and does with it.
  *
- * @param sample a few training rows, see {@link ArrowTable#sample}, as for the largest
+ * @param sample a few training rows, see {@link AgentRows#sample}, as for the largest
  * @param groups under which the executor offers the initial parameters and buffers of each start; the last is for other executors
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares them
@@ -64,17 +64,17 @@ record TrialTask(
             JavaSparkContext context,
             Configuration configuration,
             PythonCode code,
-            ArrowTable table,
+            AgentRows rows,
             ModelSize.Admission admission) {
         return new TrialTask(
                 UUID.randomUUID(),
                 configuration,
                 Open.of(configuration),
                 code,
-                PythonCode.Run.of(table.shapes()),
-                table.sample(),
-                table.largest(),
-                table.schema(),
+                PythonCode.Run.of(rows.table().shapes(), rows.form()),
+                rows.sample(),
+                rows.largest(),
+                rows.table().schema(),
                 Stream.generate(context.sc()::newRddId)
                         .limit(2L * starts(configuration) + 1)
                         .toList(),
@@ -114,9 +114,10 @@ record TrialTask(
         long seed = begin(worker);
         ModelSettings settings = worker.ask(ModelSettings.class, "settings");
         int stated = configuration.value(Keys.BATCH_SIZE);
-        int batchSize = configuration.value(Keys.BATCH_SIZES).stream()
-                .max(Integer::compare)
-                .orElse(open.batchSize ? settings.value(Keys.BATCH_SIZE, stated) : stated);
+        int batchSize = run.rowForm()
+                .groupsFor(configuration.value(Keys.BATCH_SIZES).stream()
+                        .max(Integer::compare)
+                        .orElse(open.batchSize ? settings.value(Keys.BATCH_SIZE, stated) : stated));
         if (open.optimiser) {
             worker.send("try_default_optimizer");
         }

@@ -1,13 +1,17 @@
 package org.quorumsgd.data.arrow;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
@@ -18,7 +22,7 @@ public final class ArrowColumns {
     private ArrowColumns() {}
 
     /**
-     * Returns the names of the label, if the table has it, and of the columns that {@code data.features} selects, in alphabetical order.
+     * Returns the names of the label, if the table has it, of the columns that {@code data.features} selects, and of those that are numbered or make groups, in alphabetical order.
      *
      * @throws InvalidInputException with every pattern that matches nothing and every column that Arrow cannot hold
      */
@@ -48,6 +52,17 @@ public final class ArrowColumns {
             }
             chosen.remove(split);
         });
+        Map<String, Key<?>> withRoles = new TreeMap<>();
+        numbered(configuration).keySet().forEach(name -> withRoles.put(name, Keys.DATA_VOCABULARIES));
+        Stream.of(Keys.DATA_GROUP_COLUMN, Keys.DATA_ORDER_COLUMN)
+                .forEach(key -> configuration.value(key).ifPresent(name -> withRoles.put(ComposedText.of(name), key)));
+        withRoles.forEach((name, key) -> {
+            if (names.contains(name)) {
+                chosen.add(name);
+            } else {
+                problems.invalid(key.name(), name, known);
+            }
+        });
         if (chosen.isEmpty() && problems.isEmpty()) {
             problems.invalid(Keys.DATA_FEATURES.name(), "no column", "at least one");
         }
@@ -63,6 +78,16 @@ public final class ArrowColumns {
         }
         problems.throwIfAny();
         return List.copyOf(chosen);
+    }
+
+    /** Returns the name of the vocabulary of each column in {@code data.vocabularies}. */
+    public static Map<String, String> numbered(Configuration configuration) {
+        Map<String, String> numbered = new TreeMap<>();
+        for (String entry : configuration.value(Keys.DATA_VOCABULARIES)) {
+            String[] names = ComposedText.of(entry).split("=", -1);
+            numbered.put(names[0].strip(), names[names.length - 1].strip());
+        }
+        return numbered;
     }
 
     /**

@@ -16,12 +16,9 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.reading.Precedent;
 import org.quorumsgd.data.reading.TableOpener;
 import org.quorumsgd.data.reading.TableReading;
-import org.quorumsgd.data.reading.TaskErrors;
 import org.quorumsgd.data.split.SplitFitter;
-import org.quorumsgd.data.split.SpreadCopies;
 import org.quorumsgd.data.split.TableSplit;
 import org.quorumsgd.platform.compat.SparkLine;
-import org.quorumsgd.platform.io.HadoopFiles;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.SplitRule;
 
@@ -29,11 +26,11 @@ import org.quorumsgd.run.SplitRule;
 public final class ArrowTable {
     private final TableOpener opener;
     private final List<String> names;
-    private final Optional<String> id;
+    final Optional<String> id;
     private final TableSplit split;
 
-    private final KeyedRows rows;
-    private final RowCounts counts;
+    final KeyedRows rows;
+    final RowCounts counts;
 
     /**
      * Reads the table that a configuration names once, unless many of its rows are copies.
@@ -49,22 +46,13 @@ public final class ArrowTable {
         this.id = configuration.value(Keys.DATA_ID_COLUMN);
         TableSplit presumed = fitter.presumed(names, names::equals);
         KeyedRows first = KeyedRows.of(table, test, names, id, presumed);
-        RowCounts counted = count(first);
+        RowCounts counted = first.count();
         this.split = counted.positions.showsDistinctRows() ? presumed : fitter.confirmed(presumed);
         this.rows = split.equals(presumed) ? first : KeyedRows.of(table, test, names, id, split);
-        this.counts = split.equals(presumed) ? counted : count(rows);
+        this.counts = split.equals(presumed) ? counted : rows.count();
         if (trainingRows() == 0) {
             throw InvalidInputException.of("Invalid number of training rows: 0 (expected at least 1)");
         }
-    }
-
-    /** The counts hold rows, which may be large, so only their sum reaches the driver. */
-    private static RowCounts count(KeyedRows rows) {
-        return TaskErrors.unwrapped(() -> rows.keyed()
-                .queryExecution()
-                .toRdd()
-                .toJavaRDD()
-                .treeAggregate(new RowCounts(rows.schema()), RowCounts::add, RowCounts::plus, 2, true));
     }
 
     public StructType schema() {
@@ -103,25 +91,6 @@ public final class ArrowTable {
         return counts.bytes / Arrays.stream(counts.rows).sum();
     }
 
-    /** Returns a few training rows as an Arrow stream; they depend only on the table's values. */
-    public byte[] sample() {
-        return stream(counts.sample.values().stream());
-    }
-
-    /** Does the same for the training rows that need the most memory. There are none if all rows have the same size. */
-    public byte[] largest() {
-        int least = counts.sample.values().stream()
-                .mapToInt(row -> row.length)
-                .min()
-                .orElseThrow();
-        return stream(counts.largest.rows().filter(row -> row.length > least));
-    }
-
-    private byte[] stream(Stream<byte[]> values) {
-        return ArrowOutput.bytes(
-                schema(), values.map(bytes -> KeyedRows.values(bytes, schema())).toList());
-    }
-
     public TableReading reading() {
         return opener.reading();
     }
@@ -152,41 +121,15 @@ public final class ArrowTable {
         StructType schema = schema();
         return SparkLine.table(
                 rows.keyed().sparkSession(),
-                rows.keyed()
-                        .queryExecution()
-                        .toRdd()
-                        .toJavaRDD()
+                rows.rdd()
                         .filter(row -> row.getInt(KeyedRows.SPLIT) == KeyedRows.TEST)
                         .<InternalRow>map(row -> KeyedRows.values(row.getBinary(KeyedRows.VALUES), schema))
                         .rdd(),
                 schema);
     }
 
-    /**
-     * Partitions the rows among the agents, and writes each agent's to files in the order of {@link SpreadCopies}.
-     *
-     * @param directory that all machines see; the caller removes it after the training
-     * @throws InvalidInputException if the rows are not those that were counted
-     */
-    public ArrowPartitions partition(SparkSession session, int agents, HadoopFiles files, String directory) {
-        boolean stopped = rows.keyed().sparkSession().sparkContext().isStopped();
-        Dataset<Row> keyed = (stopped
-                        ? KeyedRows.of(opener.open(session), opener.openTest(session), names, id, split)
-                        : rows)
-                .keyed();
-        StructType schema = schema();
-        StructType written = ArrowPartition.withId(schema, id);
-        List<ArrowPartition> partitions = TaskErrors.unwrapped(() -> SpreadCopies.of(keyed, agents)
-                .mapPartitionsWithIndex(
-                        (agent, own) -> List.of(ArrowPartition.write(own, schema, written, files, directory, agent))
-                                .iterator(),
-                        true)
-                .collect());
-        if (partitions.stream().mapToLong(ArrowPartition::checksum).sum() != counts.checksum) {
-            throw InvalidInputException.of(
-                    "Invalid table: its rows changed between two readings (expected the same rows each time;"
-                            + " write the query's result to files, or wait until the table is complete)");
-        }
-        return new ArrowPartitions(files, directory, partitions);
+    /** Reads the table anew, for another Spark context. */
+    KeyedRows rowsIn(SparkSession session) {
+        return KeyedRows.of(opener.open(session), opener.openTest(session), names, id, split);
     }
 }

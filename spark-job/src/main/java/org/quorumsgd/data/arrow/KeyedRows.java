@@ -3,8 +3,13 @@ package org.quorumsgd.data.arrow;
 import java.io.Serializable;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.StreamSupport;
 import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -95,6 +100,41 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
         JavaRDD<InternalRow> keyed =
                 WideTables.computed(rows, table.schema().size()).toJavaRDD().mapPartitions(keying::keyed);
         return new KeyedRows(schema, SparkLine.table(session, keyed.rdd(), KEYED));
+    }
+
+    JavaRDD<InternalRow> rdd() {
+        return keyed.queryExecution().toRdd().toJavaRDD();
+    }
+
+    /** Returns other rows of the same session. */
+    KeyedRows with(StructType values, JavaRDD<InternalRow> rows) {
+        return new KeyedRows(values, SparkLine.table(keyed.sparkSession(), rows.rdd(), KEYED));
+    }
+
+    /** Returns these rows with indices in place of their ids, and with the same hashes. */
+    KeyedRows numbered(Map<String, String> columns, Broadcast<Vocabularies> vocabularies) {
+        StructType given = schema;
+        return with(Numbering.schema(given, columns), rdd().mapPartitions(rows -> {
+            Numbering numbering = new Numbering(given, columns, vocabularies.value());
+            return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows, Spliterator.ORDERED), false)
+                    .<InternalRow>map(row -> new GenericInternalRow(new Object[] {
+                        row.getLong(HASH),
+                        row.getInt(SPLIT),
+                        numbering
+                                .apply(values(row.getBinary(VALUES), given))
+                                .copy()
+                                .getBytes(),
+                        row.get(ID, DataTypes.StringType),
+                        row.get(POSITION, DataTypes.DoubleType)
+                    }))
+                    .iterator();
+        }));
+    }
+
+    /** The counts hold rows, which may be large, so only their sum reaches the driver. */
+    RowCounts count() {
+        return TaskErrors.unwrapped(
+                () -> rdd().treeAggregate(new RowCounts(schema), RowCounts::add, RowCounts::plus, 2, true));
     }
 
     private static Column text(Dataset<Row> table, Optional<String> column) {

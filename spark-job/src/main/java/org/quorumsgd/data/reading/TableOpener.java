@@ -139,9 +139,12 @@ public final class TableOpener {
                         Keys.DATA_SPLIT_COLUMN,
                         Keys.DATA_TIME_COLUMN,
                         Keys.DATA_ENTITY_COLUMN,
-                        Keys.DATA_ID_COLUMN)
+                        Keys.DATA_ID_COLUMN,
+                        Keys.DATA_GROUP_COLUMN,
+                        Keys.DATA_ORDER_COLUMN)
                 .flatMap(key -> configuration.value(key).stream());
-        Stream<String> stated = Stream.of(Keys.DATA_COLUMN_KINDS, Keys.DATA_MONOTONE_CONSTRAINTS)
+        Stream<String> stated = Stream.of(
+                        Keys.DATA_COLUMN_KINDS, Keys.DATA_MONOTONE_CONSTRAINTS, Keys.DATA_VOCABULARIES)
                 .flatMap(key -> configuration.value(key).stream())
                 .map(entry -> StringUtils.substringBeforeLast(entry, "=").strip());
         // A Python model reads its columns by the table's names, and has the default label even if it reads none.

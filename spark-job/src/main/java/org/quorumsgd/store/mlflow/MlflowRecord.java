@@ -250,7 +250,7 @@ record MlflowRecord(Directory directory, Manifest manifest) {
                 new ArrayList<>(List.of("model.json", "preparation.json", Checksums.FILE, "quorum_usable_1.py"));
         if (directory.has("python.json")) {
             model.addAll(List.of("python.json", "model.safetensors", "model.pkl", "model.py", "reading.json"));
-            model.addAll(List.of("quorum_torch_serving.py", "quorumsgd.zip"));
+            model.addAll(List.of("quorum_torch_serving.py", "quorumsgd.zip", "vocabularies.safetensors"));
         } else {
             model.addAll(
                     directory.has("serving.onnx")

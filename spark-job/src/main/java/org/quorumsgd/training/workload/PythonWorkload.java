@@ -13,9 +13,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.backend.python.Delivery;
+import org.quorumsgd.backend.python.EarlierModel;
 import org.quorumsgd.backend.python.Interpreter;
 import org.quorumsgd.backend.python.Layout;
 import org.quorumsgd.backend.python.OptimiserTraits;
@@ -25,7 +27,6 @@ import org.quorumsgd.backend.python.Scheduler;
 import org.quorumsgd.backend.python.Trial;
 import org.quorumsgd.backend.saved.ModelWriter;
 import org.quorumsgd.backend.saved.RecordedTable;
-import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
@@ -34,8 +35,11 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Quirk;
 import org.quorumsgd.config.RoundCosts;
 import org.quorumsgd.data.PerCommand;
+import org.quorumsgd.data.arrow.AgentRows;
+import org.quorumsgd.data.arrow.ArrowColumns;
 import org.quorumsgd.data.arrow.ArrowPartitions;
 import org.quorumsgd.data.arrow.ArrowTable;
+import org.quorumsgd.data.arrow.Vocabularies;
 import org.quorumsgd.data.reading.Precedent;
 import org.quorumsgd.data.table.select.TablePlan;
 import org.quorumsgd.engine.KryoRequirement;
@@ -57,17 +61,19 @@ import org.quorumsgd.store.RunDirectory;
  */
 record PythonWorkload(
         Configuration configuration,
-        ArrowTable table,
+        AgentRows agentRows,
         Interpreter interpreter,
         Trial trial,
         Scheduler scheduler,
         OwnOptimiser optimiser,
         Map<String, String> earlierSha256,
         EarlierRun.Leaks leaks,
+        List<String> startWarnings,
         boolean hasScaledRates,
         org.apache.hadoop.conf.Configuration hadoop)
         implements Workload {
     private static final PerCommand<List<Object>, ArrowTable> TABLES = new PerCommand<>();
+    private static final PerCommand<List<Object>, AgentRows> ROWS = new PerCommand<>();
     private static final PerCommand<List<Object>, Trial> TRIALS = new PerCommand<>();
     private static final PerCommand<List<Object>, ArrowPartitions> PARTITIONS = new PerCommand<>();
 
@@ -86,7 +92,7 @@ record PythonWorkload(
         Optional<RecordedTable> recorded = begun.filter(RecordedTable::exist);
         PythonCode code = PythonCode.read(given, hadoop);
         Optional<EarlierRun> from = EarlierRun.of(given, hadoop);
-        Optional<SavedRun> earlier = from.map(EarlierRun::run);
+        Optional<EarlierModel> earlier = from.map(EarlierRun::run).map(EarlierModel::of);
         Precedent precedent = recorded.map(RecordedTable::own)
                 .or(() -> from.map(EarlierRun::precedent))
                 .orElse(Precedent.NONE);
@@ -99,25 +105,41 @@ record PythonWorkload(
                 Trial.importAhead(context, given, interpreter);
                 return new ArrowTable(session, given, precedent);
             });
+            Map<String, String> earlierSha256 =
+                    from.map(run -> run.sha256(given)).orElse(Map.of());
+            Optional<Integer> roomForEntities =
+                    given.value(Keys.DATA_ENTITY_COLUMN).map(any -> given.value(Keys.BATCH_SIZE));
+            AgentRows rows = ROWS.get(
+                    hadoop,
+                    List.of(table, earlierSha256, roomForEntities),
+                    keys -> new AgentRows(
+                            table,
+                            given,
+                            earlier.map(model -> model.vocabularies(
+                                            List.of(table.schema().fieldNames()), ArrowColumns.numbered(given)))
+                                    .orElse(Vocabularies.NONE)));
             context.setJobDescription("quorum · trying the Python model");
             Runnable meanwhile =
                     () -> scratch.filter(any -> table.trainingRows() * table.rowBytes() <= MOST_BYTES_BESIDE_TRIAL)
-                            .ifPresent(place -> partitions(context, hadoop, table, given.value(Keys.AGENTS), place));
+                            .ifPresent(place -> partitions(context, hadoop, rows, given.value(Keys.AGENTS), place));
             Trial trial = TRIALS.get(
                     hadoop,
-                    List.of(look, Trial.keyOf(given)),
+                    List.of(rows, Trial.keyOf(given)),
                     keys -> Trial.run(
                             context,
                             given,
                             interpreter,
                             code,
-                            table,
+                            rows,
                             WorkerNeeds.admission(given, granted(given)),
                             meanwhile));
+            int batchSize = given.value(Keys.BATCH_SIZE);
+            long examples = rows.examplesPerEpoch(
+                    given.states(Keys.BATCH_SIZE) ? batchSize : trial.settings().value(Keys.BATCH_SIZE, batchSize));
             Configuration configuration = given.stated()
                     .forNetwork(
                             new LongRounds(
-                                    table.trainingRows(),
+                                    examples,
                                     trial.findings().layout().buffers().stream()
                                             .anyMatch(buffer -> buffer.name().endsWith("running_var")),
                                     trial.findings().traits().adaptive(),
@@ -133,7 +155,7 @@ record PythonWorkload(
                                     : OptionalDouble.of(trial.findings().learningRate()),
                             trial.settings());
             TrialChecks.require(configuration, table, trial.findings());
-            RunLength length = RunLength.of(configuration, table.trainingRows());
+            RunLength length = RunLength.of(configuration, examples);
             long steps = length.plannedSteps(configuration);
             double epochSteps = 1 / length.epochs(1);
             Scheduler scheduler = OwnOptimiser.isUsed(configuration)
@@ -141,18 +163,23 @@ record PythonWorkload(
                     : Scheduler.none(steps, epochSteps);
             return new PythonWorkload(
                     configuration,
-                    table,
+                    rows,
                     interpreter,
                     earlier.map(trial::startedFrom).orElse(trial),
                     scheduler,
                     OwnOptimiser.of(configuration, trial, scheduler, table.validationRows()),
-                    from.map(run -> run.sha256(given)).orElse(Map.of()),
+                    earlierSha256,
                     recorded.map(files -> EarlierRun.Leaks.none(files.seenRows()))
                             .or(() -> from.map(run -> run.leaks(table.fittedSplit(), SeenRows.UNKNOWN)))
                             .orElse(EarlierRun.Leaks.none(SeenRows.UNKNOWN)),
+                    earlier.map(model -> model.warnings(trial.model().layout())).orElse(List.of()),
                     precedent.quirks().contains(Quirk.SCALED_RATES),
                     hadoop);
         });
+    }
+
+    private ArrowTable table() {
+        return agentRows.table();
     }
 
     /** A delay costs more than 1 % with batch normalisation, with bounds, and in a model that is mostly embeddings. */
@@ -201,23 +228,23 @@ record PythonWorkload(
 
     @Override
     public long examplesPerEpoch() {
-        return table.trainingRows();
+        return agentRows.examplesPerEpoch(configuration.value(Keys.BATCH_SIZE));
     }
 
     @Override
     public Optional<SplitRule> split() {
-        return Optional.of(table.split());
+        return Optional.of(table().split());
     }
 
     @Override
     public Optional<AssignedRows> assignedRows(SparkSession session) {
-        List<String> names = List.of(table.schema().fieldNames());
+        List<String> names = List.of(table().schema().fieldNames());
         String label = configuration.value(Keys.DATA_LABEL_COLUMN);
         return Optional.of(new AssignedRows(
-                table.assignedRows(session),
+                table().assignedRows(session),
                 names.stream().filter(label::equals).toList(),
                 names.stream().filter(name -> !name.equals(label)).toList(),
-                table.fittedSplit().time()));
+                table().fittedSplit().time()));
     }
 
     /**
@@ -264,12 +291,12 @@ record PythonWorkload(
 
     @Override
     public boolean hasValidationData() {
-        return table.validationRows() > 0;
+        return table().validationRows() > 0;
     }
 
     @Override
     public boolean hasTestData() {
-        return table.testRows() > 0;
+        return table().testRows() > 0;
     }
 
     @Override
@@ -292,20 +319,20 @@ record PythonWorkload(
                 TableWorkload.name(configuration),
                 parameters(),
                 frozen == 0 ? "" : String.format(Locale.ROOT, " and %,d frozen ones", frozen),
-                table.trainingRows(),
-                table.validationRows(),
-                table.testRows());
+                table().trainingRows(),
+                table().validationRows(),
+                table().testRows());
     }
 
     @Override
     public Map<String, String> dataChecksums() {
-        return Map.of(Manifest.ROWS, Long.toHexString(table.checksum()));
+        return Map.of(Manifest.ROWS, Long.toHexString(table().checksum()));
     }
 
     @Override
     public Map<String, String> tableSha256() {
         Map<String, String> sha256 = new LinkedHashMap<>();
-        sha256.put(TableWorkload.name(configuration), table.sha256());
+        sha256.put(TableWorkload.name(configuration), table().sha256());
         sha256.put(Layout.DESCRIPTION, trial.findings().layout().sha256());
         sha256.putAll(earlierSha256);
         optimiser.onPlateau().ifPresent(own -> own.addTo(sha256));
@@ -314,9 +341,10 @@ record PythonWorkload(
 
     @Override
     public List<String> warnings() {
-        List<String> warnings = new ArrayList<>(table.notes());
+        List<String> warnings = new ArrayList<>(agentRows.notes());
+        warnings.addAll(startWarnings);
         warnings.addAll(leaks.warnings());
-        warnings.addAll(TrialChecks.warnings(configuration, table, trial.findings()));
+        warnings.addAll(TrialChecks.warnings(configuration, table(), trial.findings()));
         return warnings;
     }
 
@@ -356,7 +384,10 @@ record PythonWorkload(
 
     private MemoryEstimate withRows(MemoryEstimate estimate) {
         return estimate.withRows(
-                configuration, table.trainingRows(), table.validationRows() + table.testRows(), table.rowBytes());
+                configuration,
+                table().trainingRows(),
+                table().validationRows() + table().testRows(),
+                table().rowBytes());
     }
 
     private static GrantedMemory granted(Configuration configuration) {
@@ -367,7 +398,9 @@ record PythonWorkload(
     /** It follows from a time, and so may decide where agents compute, but never a result. */
     @Override
     public double multiplyAdds() {
-        return trial.findings().rowSeconds() * MULTIPLY_ADDS_PER_SECOND;
+        return trial.findings().rowSeconds()
+                * MULTIPLY_ADDS_PER_SECOND
+                / agentRows.form().groupRows();
     }
 
     @Override
@@ -405,7 +438,7 @@ record PythonWorkload(
     private static ArrowPartitions partitions(
             JavaSparkContext context,
             org.apache.hadoop.conf.Configuration hadoop,
-            ArrowTable table,
+            AgentRows rows,
             int agents,
             String scratch) {
         KryoRequirement.check(context, "");
@@ -413,15 +446,21 @@ record PythonWorkload(
         SparkSession session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
         return PARTITIONS.get(
                 hadoop,
-                List.of(table, agents, scratch),
-                keys -> table.partition(session, agents, HadoopFiles.of(context.hadoopConfiguration()), scratch));
+                List.of(rows, agents, scratch),
+                keys -> rows.partition(session, agents, HadoopFiles.of(context.hadoopConfiguration()), scratch));
     }
 
     @Override
     public LoadedWorkload load(JavaSparkContext context, String scratch) {
-        ArrowPartitions rows = partitions(context, hadoop, table, configuration.value(Keys.AGENTS), scratch);
-        Map<String, byte[]> decisions = LoadedWorkload.decisions(table.split(), leaks.seen(), table.reading());
+        ArrowPartitions rows = partitions(context, hadoop, agentRows, configuration.value(Keys.AGENTS), scratch);
+        Map<String, byte[]> decisions = LoadedWorkload.decisions(table().split(), leaks.seen(), table().reading());
         Map<String, ModelWriter> files = LoadedWorkload.writers(decisions);
+        if (!agentRows.form().sizes().isEmpty()) {
+            Broadcast<Vocabularies> vocabularies = agentRows.vocabularies(context.sc());
+            files.put(
+                    Vocabularies.FILE,
+                    (out, parameters, statistics) -> vocabularies.value().write(out));
+        }
         files.putAll(trial.model().files());
         return new LoadedWorkload(
                 new PythonProblem(configuration, interpreter, trial, scheduler, rows, hasScaledRates).checked(),

@@ -62,10 +62,11 @@ final class ArrowTableTest {
 
     private static List<UnsafeRow> largest(SparkSession session, Path file, List<String> rows) throws IOException {
         Files.writeString(file, "source,target,label\n" + String.join("\n", rows));
-        ArrowTable table = new ArrowTable(
-                session,
-                Sources.configuration(file, "data { validation-fraction = 0, test-fraction = 0 }"),
-                Precedent.NONE);
-        return ArrowInput.rows(table.largest(), UnsafeProjection.create(table.schema()));
+        Configuration configuration =
+                Sources.configuration(file, "data { validation-fraction = 0, test-fraction = 0 }");
+        ArrowTable table = new ArrowTable(session, configuration, Precedent.NONE);
+        return ArrowInput.rows(
+                new AgentRows(table, configuration, Vocabularies.NONE).largest(),
+                UnsafeProjection.create(table.schema()));
     }
 }

@@ -1,0 +1,112 @@
+package org.quorumsgd.backend.python;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.FloatBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.backend.saved.SavedRun;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.arrow.Vocabularies;
+import org.quorumsgd.engine.sharding.DriverVector;
+import org.quorumsgd.platform.disk.FileVector;
+import org.quorumsgd.run.Safetensors;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
+
+/** The PyTorch model of the run that a warm start continues. */
+public record EarlierModel(SavedRun run, PythonModel model) {
+    private static final int MOST_NAMED = 8;
+
+    /** @throws InvalidInputException if the run has no such model */
+    public static EarlierModel of(SavedRun run) {
+        PythonModel.requireFamily(run);
+        try {
+            return new EarlierModel(run, PythonModel.read(run));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Returns its vocabularies.
+     *
+     * @param numbered the vocabulary of each column tonight
+     * @throws InvalidInputException if one of the columns had other indices, so that ids would get the rows of others
+     */
+    public Vocabularies vocabularies(List<String> columns, Map<String, String> numbered) {
+        Map<String, String> before = model.layout().rowForm().numbered();
+        for (String column : columns) {
+            if (model.columns().contains(column) && !Objects.equals(before.get(column), numbered.get(column))) {
+                throw invalid("a run that numbers the column " + column + " as this one does; it had "
+                        + (before.containsKey(column) ? "the vocabulary " + before.get(column) : "no vocabulary"));
+            }
+        }
+        try {
+            return model.vocabularies(run);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the initial values of a model, with the trained ones wherever they fit. */
+    Model startOf(PythonModel later, Model initial) {
+        Layout layout = later.layout();
+        if (!model.layout().frozenSha256().equals(layout.frozenSha256())) {
+            throw invalid("a run with the same frozen parameters; random ones need the same seed");
+        }
+        if (GrownTensor.between(model.layout().tensors(), layout.parameters()).isEmpty()) {
+            throw invalid("a run of this model; none of its tensors fits "
+                    + layout.parameters().get(0).name() + " or another parameter");
+        }
+        try {
+            if (Set.copyOf(model.layout().tensors()).equals(Set.copyOf(layout.tensors()))) {
+                return later.values(run);
+            }
+            run.verify(PythonModel.WEIGHTS);
+            try (InputStream in = run.directory().open(PythonModel.WEIGHTS);
+                    FileVector parameters = copyOf(initial.parameters());
+                    FileVector statistics = copyOf(initial.statistics())) {
+                layout.readInto(
+                        run.directory().path() + "/" + PythonModel.WEIGHTS, in, model.layout(), parameters, statistics);
+                return new Model(DriverVector.of(parameters), DriverVector.of(statistics));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static FileVector copyOf(Vector vector) {
+        return FileVector.filled(vector.length(), copy -> {
+            for (int slice = 0; slice < Slices.count(vector.length()); slice++) {
+                copy.write(slice * Slices.LENGTH, FloatBuffer.wrap(Slices.of(vector, slice)));
+            }
+        });
+    }
+
+    /** Returns a warning if some tensors of a later model start afresh. */
+    public List<String> warnings(Layout later) {
+        Set<String> kept =
+                GrownTensor.between(model.layout().tensors(), later.tensors()).keySet();
+        List<String> fresh = later.tensors().stream()
+                .map(Safetensors.Tensor::name)
+                .filter(name -> !kept.contains(name))
+                .toList();
+        return fresh.isEmpty()
+                ? List.of()
+                : List.of("These tensors start afresh, because the run in " + Keys.START_FROM.name()
+                        + " lacks them or has a shape that does not fit into theirs: "
+                        + String.join(", ", fresh.subList(0, Math.min(MOST_NAMED, fresh.size())))
+                        + (fresh.size() > MOST_NAMED ? " and " + (fresh.size() - MOST_NAMED) + " more" : ""));
+    }
+
+    private InvalidInputException invalid(String expected) {
+        return InvalidInputException.of(
+                "Invalid " + Keys.START_FROM.name() + ": " + run.directory().path() + " (expected " + expected + ")");
+    }
+}

@@ -22,6 +22,7 @@ nav:
       - Images: docs/images.md
       - Networks: docs/models-and-data.md
       - PyTorch models: docs/pytorch.md
+      - Recommenders, rankers and forecasters: docs/ids.md
       - Hugging Face and Lightning: docs/fine-tuning.md
       - Hyperparameter sweeps: docs/batches.md
       - The gate of nightly retraining: docs/gate.md

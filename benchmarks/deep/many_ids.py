@@ -63,18 +63,20 @@ def optimizer(module: nn.Module) -> torch.optim.Optimizer:
 
 def with_quorum(table: DataFrame, work: Path, keys: dict[str, Any]) -> tuple[nn.Module, Any]:
     """Returns the module, and a function that gives it the held-out rows."""
+    usual: dict[str, Any] = {"agents": 2, "batch_size": BATCH, "epochs": 1}
     fitted = QuorumTorch(
         model=Recommender,
         loss=lambda module, rows: noted_loss(module, rows, work / "quorum"),
         optimizer=optimizer,
         vocabularies=IDS,
         validation_indicator_col="held",
-        **{"agents": 2, "batch_size": BATCH, "epochs": 1} | keys,
+        **usual | keys,
     ).fit(table)
     print(fitted.summary["rounds"], "rounds;", {part: round(each) for part, each in fitted.summary["time"].items()})
 
     def held_out() -> dict[str, Tensor]:
-        rows, known = table.where("held").toPandas(), fitted.vocabularies()
+        rows: Any = table.where("held").toPandas()
+        known = fitted.vocabularies()
         return {name: torch.tensor(known[name].indices(rows[name])) for name in IDS} | {
             "click": torch.tensor(rows.click)
         }

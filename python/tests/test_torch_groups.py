@@ -7,7 +7,7 @@ import torch
 import troubled
 from torch import nn
 
-from quorumsgd import InvalidInputError, QuorumTorch, QuorumWarning
+from quorumsgd import InvalidInputError, QuorumTorch, QuorumWarning, TrainingError
 from quorumsgd.torch.serving import Model
 
 
@@ -82,6 +82,26 @@ def test_a_predict_that_needs_groups_gets_them_wherever_it_runs(spark, fitted, t
     assert len(scored) == len(given) - 400
     assert scored.prediction.tolist() == pytest.approx(scored.expected.tolist(), abs=1e-4)
     assert served.prediction.tolist() == pytest.approx(expected.expected.tolist(), abs=1e-4)
+
+
+def test_another_predict_gets_whole_groups_or_says_what_it_lacks(spark, fitted):
+    def predict(module, rows):
+        require_whole(rows)
+        return rows["day"]
+
+    other = fitted.copy().setParams(predict=predict)
+
+    assert other.transform(series(spark)).where("prediction = day").count() == 300
+    with pytest.raises(InvalidInputError, match=r"predict asks for their groups \(expected the columns series and day"):
+        other.setParams(predict=lambda module, rows: rows.group_sizes).transform(series(spark).drop("day"))
+
+
+def test_a_failed_minibatch_of_groups_is_named_by_its_ids(spark):
+    def fail(rows):
+        assert rows.step < 3
+
+    with pytest.raises(TrainingError, match=r"The minibatch has the rows with name = 's\d+/0', 's\d+/1'"):
+        estimator(fail, id_column="name").fit(series(spark).selectExpr("*", "concat(series, '/', day) AS name"))
 
 
 def test_one_hash_holds_after_a_lost_worker(spark, fitted, tmp_path):

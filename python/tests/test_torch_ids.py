@@ -1,9 +1,12 @@
 """Columns of ids that Quorum numbers, and a second night that continues the first."""
 
+import re
+
 import pandas as pd
 import pytest
 import torch
 import troubled
+from conftest import ROOT
 from pyspark.sql import functions
 from torch import nn
 
@@ -133,6 +136,7 @@ def test_a_warm_start_keeps_what_fits_and_names_the_rest(spark, first, saved):
             ratings(spark, range(40))
         )
 
+    assert any(each.endswith("added at the end: item.weight, user.weight") for each in wider.warnings)
     torch.testing.assert_close(wider.module().user.weight[:41, :1], first.module().user.weight)
     torch.testing.assert_close(wider.module().item.weight[:32, :1], first.module().item.weight)
 
@@ -166,10 +170,28 @@ def test_one_hash_holds_for_other_partitions_after_a_lost_worker_and_after_a_res
         ("1.5d", {}, r"id in column item: 1\.5 \(expected text or a whole number"),
         ("item", {"vocabularies": ["users"]}, r"data\.vocabularies: users \(expected a column of the table"),
         ("item", {"vocabularies": ["user", "item"]}, r"start\.from: .*numbers the column seen .*the vocabulary item\)"),
+        ("item", {"vocabularies": ["item", "seen=item", "who"], "input_cols": ["y"]}, r"start\.from: .*COLUMN=user"),
     ],
 )
 def test_what_cannot_be_numbered_gets_one_line(spark, saved, change, keys, line):
     start = {"start_from": saved} if "start" in line else {}
 
     with pytest.raises(InvalidInputError, match=f"^Invalid {line}"):
-        estimator(**keys, **start).fit(ratings(spark, range(40), 100).withColumn("item", functions.expr(change)))
+        estimator(**keys, **start).fit(
+            ratings(spark, range(40), 100).withColumns({"item": functions.expr(change), "who": functions.col("user")})
+        )
+
+
+def test_the_guide_runs_as_it_is_written(spark):
+    guide = (ROOT / "docs" / "ids.md").read_text()
+    names = {"__name__": "__main__"}
+
+    exec("".join(re.findall(r"(?s)```python\n(.*?)```", guide)), names)
+
+    assert (
+        names["tonight"].metrics["validation_loss"]
+        < 0.8 * names["recommender"].fit(names["tuesday"]).metrics["validation_loss"]
+    )
+    assert {len(row.vector) for row in names["vectors"].collect()} == {16}
+    last_weeks = names["forecasts"].selectExpr("avg(abs(forecast - sales))", "avg(abs(week_before - sales))").first()
+    assert last_weeks[0] < 0.9 * last_weeks[1]

@@ -20,7 +20,7 @@ from torch import Tensor, nn
 from quorumsgd.torch import flash
 from quorumsgd.torch.adapters.base import BUILDING, Adapter, Run
 from quorumsgd.torch.generators import seed_all
-from quorumsgd.torch.layout import Layout, groups_for
+from quorumsgd.torch.layout import Form, Layout, groups_for
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -45,6 +45,7 @@ class Definition:
     micro_batch_size: int | None = None
     prepare: Callable[[Rows], Mapping[str, Any]] | None = None
     adapter: Adapter = field(default_factory=Adapter)
+    form: Form | None = None
 
     @property
     def counts_labels(self) -> bool | None:
@@ -54,7 +55,8 @@ class Definition:
 
     def at_once(self, batch_size: int) -> int:
         """Returns the number of rows, or else of groups, that go through the module at a time."""
-        return min(batch_size, self.micro_batch_size or self.adapter.micro_batch_size or batch_size)
+        of_adapter = self.adapter.micro_batch_size and groups_for(self.adapter.micro_batch_size, self.form)
+        return min(batch_size, self.micro_batch_size or of_adapter or batch_size)
 
     def evaluated_at_once(self, batch_size: int) -> int:
         """Does the same without gradients. The trial has the batch size of training."""
@@ -85,7 +87,7 @@ class Definition:
                     f"parameter {name}", "not initialised", "a shape; call a lazy module once where you build it"
                 )
         later: dict[str, Any] = {name: parts.get(name) for name in (*_PARTS[4:], *_OPTIONS)}
-        later["adapter"] = adapter
+        later["adapter"], later["form"] = adapter, form
         if later["micro_batch_size"]:
             later["micro_batch_size"] = groups_for(later["micro_batch_size"], form)
         return Definition(module, parts["loss"], parts.get("predict"), parts.get("optimizer"), seed, **later)

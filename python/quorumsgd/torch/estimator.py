@@ -156,7 +156,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
     def __init__(
         self,
         *,
-        model: Callable[[], Any] | None = None,
+        model: Callable[..., Any] | None = None,
         loss: Callable[[Any, Any], Any] | None = None,
         predict: Callable[[Any, Any], Any] | None = None,
         optimizer: Callable[[Any], Any] | None = None,

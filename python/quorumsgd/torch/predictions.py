@@ -9,6 +9,7 @@ import numpy as np
 import pyarrow as pa
 import torch
 
+from quorumsgd.torch import groups
 from quorumsgd.torch.columns import RAGGED
 from quorumsgd.torch.generators import seed_all
 from quorumsgd.torch.network import Network
@@ -29,7 +30,11 @@ def _results(network: Network, batches: Iterable[pa.RecordBatch]) -> Iterator[tu
     keyed, keys = itertools.tee((part, zlib.crc32(part.serialize())) for part in parts)
     for rows, (_, key) in zip(network.ahead(keyed), keys, strict=True):
         seed_all(key, network.device)
-        yield network.columns(rows), rows.size
+        result, form = network.columns(rows), network.definition.form
+        if form and form["group"] and rows._groups is None and groups.COLUMN in rows._sought:
+            needed = " and ".join(filter(None, (form["group"], form["order"])))
+            raise RejectedError("rows", "predict asks for their groups", f"the columns {needed}, which make them")
+        yield result, rows.size
 
 
 def _parts(network: Network, batch: pa.RecordBatch) -> list[pa.RecordBatch]:

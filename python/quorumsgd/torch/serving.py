@@ -69,7 +69,9 @@ class Model:
         return pa.table({name: known[name].numbered(each) if name in known else each for name, each in columns.items()})
 
     def _of_groups(self, batching: Batching, table: pa.Table, form: Form) -> pa.Table:
-        keys = [(name, "ascending") for name in (form["group"], form["order"]) if name]
+        kinds = {name: table[name].type for name in self._network.inputs}
+        ties = [name for name, kind in kinds.items() if not (pa.types.is_nested(kind) or pa.types.is_binary(kind))]
+        keys = [(name, "ascending") for name in (form["group"], form["order"], *ties) if name]
         order = pc.sort_indices(table, keys, null_placement="at_start").to_numpy()
         table = table.take(order)
         sizes = pc.value_counts(table[form["group"]]).field("counts").to_pylist()

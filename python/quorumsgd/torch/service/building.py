@@ -99,16 +99,15 @@ class Building:
     ) -> Findings:
         """`largest` has the rows that need the most memory, if they differ in size."""
         rows, device = Table().add(sample), self._vectors.device
-        assert self._build is not None
-        form = self._build.args[-1].form
         heaviest = memory.heaviest(largest, sample, batch_size)
         self.network, findings = on_device.run(
-            lambda build: trial.run(build, device, rows, batch_size, label, shapes, self.processes, heaviest, form),
+            lambda build: trial.run(build, device, rows, batch_size, label, shapes, self.processes, heaviest),
             lambda: self._tried(self._unused_definition()),
             device,
             batch_size,
         )
         self.definition = self.network.definition
+        assert self._build is not None
         findings["layout"]["requirements"] = requirements.of(self.definition, *self._build.args[:2])
         return findings
 

@@ -7,7 +7,7 @@ from functools import partial
 import pyarrow as pa
 from torch import Tensor
 
-from quorumsgd.torch import determinism, evaluation, predictions
+from quorumsgd.torch import determinism, evaluation, groups, predictions
 from quorumsgd.torch.batching import Batching
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.notes import Notes
@@ -82,10 +82,12 @@ class Inference:
     def predict_groups(self, stream: bytes, sizes: list[int], at_once: int) -> bytes:
         return _stream(self._batching.predict_groups(pa.ipc.open_stream(stream).read_all(), sizes, at_once))
 
-    def predicted_types(self, sample: bytes, batch_size: int) -> bytes:
+    def predicted_types(self, sample: bytes, batch_size: int, is_group: bool = False) -> bytes:
         """Returns a stream without rows that has the types of the predictions."""
         network = self._building.network
-        first, *others = Table().add(sample).minibatches(network.definition.at_once(batch_size))
+        table = Table().add(sample)
+        first, *others = table.minibatches(len(table) if is_group else network.definition.at_once(batch_size))
+        first = groups.nested(first, [len(table)]) if is_group else first
         schema = predictions.types(determinism.allowing(lambda: predictions.of(network, [first], None))[0])
         determinism.allowing(lambda: predictions.of(network, others, schema))
         return _stream(schema.empty_table())

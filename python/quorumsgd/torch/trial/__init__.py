@@ -31,7 +31,7 @@ from quorumsgd.torch.adapters.base import NoPredictionError
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, tensors
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.generators import seed_all
-from quorumsgd.torch.layout import Described, Findings, Form, Layout
+from quorumsgd.torch.layout import Described, Findings, Layout
 from quorumsgd.torch.momentum import momentum_gain
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.notes import Notes
@@ -62,7 +62,6 @@ def run(
     shapes: dict[str, list[int]] | None = None,
     processes: int = 0,
     heaviest: pa.RecordBatch | None = None,
-    form: Form | None = None,
 ) -> tuple[Network, Findings]:
     """Returns the network, with its initial values, and the findings. `heaviest` is only for measuring memory."""
     half = max(1, len(sample) // 2)
@@ -70,7 +69,7 @@ def run(
     first = build()
     inherited_bytes = memory.inherited_bytes(device)
     layout, position, reference, failed_guess = _first_module(first, device, batches, shapes or {})
-    layout["form"] = form
+    layout["form"] = first.form
     del first
     gc.collect()  # Two modules may not fit on the device.
 
@@ -119,7 +118,7 @@ def run(
     del gradient
     network.load(position.reset(), buffers, training=False)
     means.require_separate_rows(network, sample, batch_size)
-    labels.describe_predictions(network, batches[0], label, layout)
+    labels.describe_predictions(network, batches[0], label, layout, position)
     layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
     layout["hasFlashAttention"] = flash.is_used(module)
     if definition.adapter.has_columns(definition.predict):

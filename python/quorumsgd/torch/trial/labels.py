@@ -10,19 +10,20 @@ from torch.overrides import TorchFunctionMode
 
 from quorumsgd.torch import batching, groups, predictions
 from quorumsgd.torch.generators import seed_all
-from quorumsgd.torch.layout import Form, Layout
+from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.network import Network
+from quorumsgd.torch.position import Position
 from quorumsgd.torch.rejection import RejectedError
-from quorumsgd.torch.rows import Rows
 
 _ROUNDING = 1e-4
 
 
-def describe_predictions(network: Network, batch: pa.RecordBatch, label: str, layout: Layout) -> None:
+def describe_predictions(
+    network: Network, batch: pa.RecordBatch, label: str, layout: Layout, position: Position
+) -> None:
     """Sets the columns that `predict` reads, and the label if it returns a score for each of its classes."""
     if network.definition.predict is None:
         return
-    form = layout.get("form")
     batch = batch.slice(0, network.definition.at_once(batch.num_rows))
     of_loss, targets = network.rows(batch)._ready(), _Targets()
     with torch.no_grad(), targets:
@@ -38,12 +39,14 @@ def describe_predictions(network: Network, batch: pa.RecordBatch, label: str, la
         with suppress(Exception):
             network.predict(network.rows(groups.without(batch, label)))
             inputs.remove(label)
-    for name in sorted(inputs & rows._sought - {label}):
-        if _predicts_alike(network, batch, groups.without(batch, name)):
-            inputs.remove(name)
-    if form and form["group"] and _needs_groups(network, batch, rows, form):
-        layout["predictsGroups"] = True
-        inputs.update(filter(None, (form["group"], form["order"])))
+    form, doubtful = network.definition.form, sorted(inputs & rows._sought - {label})
+    if doubtful or groups.are_in(batch):
+        position.perturb(1)  # A head that starts at zero would hide what the predictions depend on.
+        inputs -= {name for name in doubtful if _predicts_alike(network, batch, groups.without(batch, name))}
+        if form and form["group"] and _needs_groups(network, batch):
+            layout["predictsGroups"] = True
+            inputs.update(filter(None, (form["group"], form["order"])))
+        position.reset()
     classifies = (
         label in of_loss._read
         and isinstance(scores, Tensor)
@@ -59,11 +62,9 @@ def describe_predictions(network: Network, batch: pa.RecordBatch, label: str, la
     layout["label"] = label if classifies else None
 
 
-def _needs_groups(network: Network, batch: pa.RecordBatch, rows: Rows, form: Form) -> bool:
-    """Returns whether `predict` has asked for the groups of these rows, or gives single rows other results."""
-    if groups.COLUMN in rows._sought or form["group"] in rows._read - form["numbered"].keys():
-        return True
-    some = list(range(rows.size))[::-3]
+def _needs_groups(network: Network, batch: pa.RecordBatch) -> bool:
+    """Returns whether `predict` fails on single rows, or gives them other results than in their groups."""
+    some = list(range(len(groups.flat(batch))))[::-3]
     try:
         whole, apart = (
             pa.Table.from_batches(predictions.of(network, [each], None))

@@ -213,8 +213,11 @@ public record LongRounds(
         longest = Math.max(longest, Math.min(SHORTEST_IF_COSTLY, worthwhile));
         if (algorithm.takesMomentum()) {
             double share = steps / ROUNDS_WITH_MOMENTUM;
-            double least = Math.max(Math.min(SHORTEST_WITH_MOMENTUM, ofEpoch), Math.min(SHORTEST, worthwhile));
+            double least = Math.max(
+                    Math.min(SHORTEST_WITH_MOMENTUM, ofEpoch),
+                    costs.isMostlySparse() ? worthwhile : Math.min(SHORTEST, worthwhile));
             longest = Math.max(share, Math.min(least, 4 * share));
+            period = costs.isMostlySparse() ? Math.max(period, Math.min(worthwhile, ofEpoch)) : period;
             isSteered = true;
         }
         if (agents == 1

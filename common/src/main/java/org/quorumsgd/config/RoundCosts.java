@@ -5,11 +5,12 @@ package org.quorumsgd.config;
  * core of a server, and of a GPU that is 200 times as fast.
  *
  * @param parameters the trained ones
+ * @param sparse those of them in sparse embeddings, which cost a step nothing
  * @param stepOperations the floating-point operations in the matrix products of a gradient; infinite if unknown, which lengthens no round
  */
-public record RoundCosts(long parameters, double stepOperations, boolean usesGpu) {
+public record RoundCosts(long parameters, long sparse, double stepOperations, boolean usesGpu) {
     /** Those of a model whose exchanges never matter. */
-    public static final RoundCosts NONE = new RoundCosts(0, 0, false);
+    public static final RoundCosts NONE = new RoundCosts(0, 0, 0, false);
 
     private static final double OPERATIONS_PER_SECOND = 5e10;
     private static final double GPU_FACTOR = 200;
@@ -26,9 +27,15 @@ public record RoundCosts(long parameters, double stepOperations, boolean usesGpu
     /** The exchanges may add this share to the time of the fit. */
     private static final double SHARE = 0.25;
 
+    /** Returns whether sparse embeddings make up most of the model. Few of their rows are used twice in a round, so long rounds hurt little. */
+    boolean isMostlySparse() {
+        return 2 * sparse > parameters;
+    }
+
     /** Returns the steps that a round needs to be worth its exchange. */
     double worthwhilePeriod(double steps, int agents) {
-        double step = (stepOperations / OPERATIONS_PER_SECOND + STEP * parameters) / (usesGpu ? GPU_FACTOR : 1);
+        double step =
+                (stepOperations / OPERATIONS_PER_SECOND + STEP * (parameters - sparse)) / (usesGpu ? GPU_FACTOR : 1);
         double exchange = parameters * (EXCHANGE + FILTER / agents);
         return steps * exchange / (SHARE * (OTHER_SECONDS + steps * step));
     }

@@ -111,7 +111,7 @@ final class LongRoundsTest {
     @ParameterizedTest
     @ValueSource(longs = {1_000, 1_000_000, 300_000_000})
     void twoAgentsGetTheFilterAtAnySize(long parameters) {
-        LongRounds model = new LongRounds(50_000, false, true, false, new RoundCosts(parameters, 0, false), true);
+        LongRounds model = new LongRounds(50_000, false, true, false, new RoundCosts(parameters, 0, 0, false), true);
 
         assertThat(load(PYTHON)
                         .stated()
@@ -140,13 +140,25 @@ final class LongRoundsTest {
             boolean usesGpu,
             long steps,
             int period) {
-        RoundCosts costs = new RoundCosts(parameters, operations, usesGpu);
+        RoundCosts costs = new RoundCosts(parameters, 0, operations, usesGpu);
 
         Configuration configuration = load(PYTHON + "algorithm = " + algorithm)
                 .stated()
                 .forNetwork(new LongRounds(5 * steps, false, true, false, costs, true), OptionalDouble.of(0.01));
 
         assertThat(configuration.value(Keys.COUPLING_PERIOD)).as(name).isEqualTo(period);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 50", "40000000, 200"})
+    void aModelOfSparseEmbeddingsKeepsOnlyTwentyCostlyRounds(long sparse, int period) {
+        RoundCosts costs = new RoundCosts(40_001_000, sparse, 1e6, false);
+
+        Configuration configuration = load(PYTHON + "algorithm = spectral")
+                .stated()
+                .forNetwork(new LongRounds(5 * 4000, false, true, false, costs, true), OptionalDouble.of(0.01));
+
+        assertThat(configuration.value(Keys.COUPLING_PERIOD)).isEqualTo(period);
     }
 
     @Test
@@ -203,7 +215,8 @@ final class LongRoundsTest {
         return load(PYTHON + "agents = 32, " + text)
                 .stated()
                 .forNetwork(
-                        new LongRounds(examples, false, true, true, new RoundCosts(LongRounds.LARGE, 0, false), true),
+                        new LongRounds(
+                                examples, false, true, true, new RoundCosts(LongRounds.LARGE, 0, 0, false), true),
                         OptionalDouble.of(0.01));
     }
 

@@ -25,6 +25,8 @@ import org.quorumsgd.platform.driver.Shipped;
 
 /** Applies the model of a run with {@code model.python} to rows. */
 public final class PythonScoring implements Scorer {
+    private static final int SAMPLE = 16;
+
     private final TrainedModule trained;
     private final Predictions.Options options;
 
@@ -63,7 +65,11 @@ public final class PythonScoring implements Scorer {
         TrainedModule trained = shipped.model();
         Column input = predict == null ? trained.input(rows, reading) : trained.input(rows, reading, List.of());
         Predictions own = predictions(rows, shipped, input, options);
-        Predictions predictions = predict == null ? own : own.with(predict, rows.select(input));
+        Layout layout = trained.model().layout();
+        Optional<GroupOrder> order =
+                GroupOrder.of(layout, input, own.values()).filter(any -> predict != null || layout.predictsGroups());
+        Predictions predictions =
+                predict == null ? own : own.with(predict, sample(rows, order).select(input), order.isPresent());
         List<StructField> fields = new ArrayList<>();
         List<String> taken = new ArrayList<>(List.of(rows.columns()));
         for (StructField prediction : predictions.columns().fields()) {
@@ -75,38 +81,31 @@ public final class PythonScoring implements Scorer {
             taken.add(name);
             fields.add(DataTypes.createStructField(name, prediction.dataType(), true));
         }
-        return append(rows, List.of(input), fields, trained, predictions, null);
+        return append(rows, List.of(input), fields, order, predictions, null);
     }
 
-    /** The first input has the model's columns. Where its {@code predict} needs whole groups, the rows are shuffled and sorted for that. */
+    /** Returns the rows that show the types of another {@code predict}. */
+    private static Dataset<Row> sample(Dataset<Row> rows, Optional<GroupOrder> order) {
+        if (rows.isStreaming()) {
+            throw InvalidInputException.of(
+                    "Invalid rows: a stream (expected a batch, as in foreachBatch, because they show the types of another predict)");
+        }
+        return order.map(each -> each.first(rows))
+                .orElseGet(() -> rows.limit(SAMPLE).coalesce(1));
+    }
+
     private static Dataset<Row> append(
             Dataset<Row> rows,
             List<Column> inputs,
             List<StructField> fields,
-            TrainedModule trained,
+            Optional<GroupOrder> order,
             Predictions predictions,
             PythonPass.@Nullable Counter counter) {
-        Layout layout = trained.model().layout();
-        List<String> present = List.of(predictions.values().fieldNames());
-        boolean mayNeedGroups = layout.predictsGroups() || predictions.predict().length > 0;
-        String group = layout.rowForm().group();
-        if (!mayNeedGroups || group == null || !present.contains(group)) {
-            return RowScoring.append(rows, inputs, fields, new PythonPass(predictions, null, counter));
-        }
-        if (rows.isStreaming()) {
-            throw InvalidInputException.of(
-                    "Invalid rows: a stream (expected a batch, as in foreachBatch, because predict needs whole groups of "
-                            + group + ")");
-        }
-        Column[] order = Stream.of(group, layout.rowForm().order())
-                .filter(name -> name != null && present.contains(name))
-                .map(inputs.get(0)::getField)
-                .toArray(Column[]::new);
         return RowScoring.append(
-                rows.repartition(order[0]).sortWithinPartitions(order),
+                order.map(each -> each.sorted(rows)).orElse(rows),
                 inputs,
                 fields,
-                new PythonPass(predictions, group, counter));
+                new PythonPass(predictions, order.map(GroupOrder::group).orElse(null), counter));
     }
 
     private static Predictions predictions(
@@ -156,6 +155,9 @@ public final class PythonScoring implements Scorer {
                 new InputGaps(predictions.values(), trained.model().layout().inputs()),
                 PredictedClasses.of(trained.model()),
                 new PredictedNumbers(trained.model().predictions()));
-        return append(given.table(), inputs, fields, trained, predictions, counter);
+        Layout layout = trained.model().layout();
+        Optional<GroupOrder> order =
+                GroupOrder.of(layout, input, predictions.values()).filter(any -> layout.predictsGroups());
+        return append(given.table(), inputs, fields, order, predictions, counter);
     }
 }

@@ -7,7 +7,9 @@ import java.nio.FloatBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.backend.saved.SavedRun;
 import org.quorumsgd.config.InvalidInputException;
@@ -46,6 +48,13 @@ public record EarlierModel(SavedRun run, PythonModel model) {
                 throw invalid("a run that numbers the column " + column + " as this one does; it had "
                         + (before.containsKey(column) ? "the vocabulary " + before.get(column) : "no vocabulary"));
             }
+        }
+        Optional<String> gone = before.values().stream()
+                .filter(name -> !numbered.containsValue(name))
+                .findFirst();
+        if (gone.isPresent() && !before.values().containsAll(numbered.values())) {
+            throw invalid("a run whose vocabularies keep their names; it had " + gone.get() + ", which COLUMN="
+                    + gone.get() + " would continue");
         }
         try {
             return model.vocabularies(run);
@@ -89,20 +98,34 @@ public record EarlierModel(SavedRun run, PythonModel model) {
         });
     }
 
-    /** Returns a warning if some tensors of a later model start afresh. */
+    /** Names the tensors of a later model that start afresh, and those that have not merely gained rows. */
     public List<String> warnings(Layout later) {
-        Set<String> kept =
-                GrownTensor.between(model.layout().tensors(), later.tensors()).keySet();
-        List<String> fresh = later.tensors().stream()
-                .map(Safetensors.Tensor::name)
-                .filter(name -> !kept.contains(name))
+        Map<String, GrownTensor> kept = GrownTensor.between(model.layout().tensors(), later.tensors());
+        List<String> names =
+                later.tensors().stream().map(Safetensors.Tensor::name).toList();
+        return Stream.concat(
+                        named(
+                                "These tensors start afresh, because the run in " + Keys.START_FROM.name()
+                                        + " lacks them or has a shape that does not fit into theirs: ",
+                                names.stream()
+                                        .filter(name -> !kept.containsKey(name))
+                                        .toList()),
+                        named(
+                                "These tensors have become wider. Their trained values keep their indices, which suits only inputs that were added at the end: ",
+                                names.stream()
+                                        .filter(name -> Optional.ofNullable(kept.get(name))
+                                                .filter(GrownTensor::isWider)
+                                                .isPresent())
+                                        .toList()))
                 .toList();
-        return fresh.isEmpty()
-                ? List.of()
-                : List.of("These tensors start afresh, because the run in " + Keys.START_FROM.name()
-                        + " lacks them or has a shape that does not fit into theirs: "
-                        + String.join(", ", fresh.subList(0, Math.min(MOST_NAMED, fresh.size())))
-                        + (fresh.size() > MOST_NAMED ? " and " + (fresh.size() - MOST_NAMED) + " more" : ""));
+    }
+
+    private static Stream<String> named(String beginning, List<String> names) {
+        return names.isEmpty()
+                ? Stream.empty()
+                : Stream.of(beginning
+                        + String.join(", ", names.subList(0, Math.min(MOST_NAMED, names.size())))
+                        + (names.size() > MOST_NAMED ? " and " + (names.size() - MOST_NAMED) + " more" : ""));
     }
 
     private InvalidInputException invalid(String expected) {

@@ -27,6 +27,11 @@ record GrownTensor(List<Integer> before, List<Integer> after) {
         return grown;
     }
 
+    /** Returns whether it has grown along another axis than the first. */
+    boolean isWider() {
+        return IntStream.range(1, after.size()).anyMatch(axis -> after.get(axis) > before.get(axis));
+    }
+
     /**
      * Hands on consecutive earlier values in pieces, each with its place in the grown tensor.
      *

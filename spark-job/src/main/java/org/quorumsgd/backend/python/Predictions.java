@@ -44,8 +44,6 @@ public record Predictions(
         byte[] predict,
         StructType columns)
         implements Serializable {
-    private static final int SAMPLE = 16;
-
     /** What the user has stated for inference. Null leaves a choice to Quorum. */
     public record Options(
             @Nullable String device,
@@ -74,8 +72,8 @@ public record Predictions(
         Interpreter interpreter = Interpreter.of(context, trained.configuration())
                 .importing(trained.model().code())
                 .forScoring(options.device, options.threads);
-        Numbering.schema(
-                values, trained.model().layout().rowForm().numbered()); // It rejects a column before any task does.
+        // This rejects a column before any task does.
+        Numbering.schema(values, trained.model().layout().rowForm().numbered());
         return new Predictions(
                 shipped.in(context),
                 interpreter,
@@ -86,22 +84,17 @@ public record Predictions(
     }
 
     /**
-     * Returns those of another function, whose columns a task finds on the first rows.
+     * Returns those of another function, whose columns a task finds on a few rows.
      *
-     * @param inputs has the struct of the {@link #values} as its only column
+     * @param sample one partition, whose only column is the struct of the {@link #values}
+     * @param isGroup whether its rows are one group
      */
-    public Predictions with(byte[] function, Dataset<Row> inputs) {
-        if (inputs.isStreaming()) {
-            throw InvalidInputException.of(
-                    "Invalid rows: a stream (expected a batch, as in foreachBatch, because they show the types of another predict)");
-        }
+    public Predictions with(byte[] function, Dataset<Row> sample, boolean isGroup) {
         Predictions untyped = new Predictions(sent, interpreter, values, statedBatchSize, function, columns);
-        List<byte[]> types = TaskErrors.unwrapped(() -> inputs.limit(SAMPLE)
-                .coalesce(1)
-                .queryExecution()
+        List<byte[]> types = TaskErrors.unwrapped(() -> sample.queryExecution()
                 .toRdd()
                 .toJavaRDD()
-                .mapPartitions(untyped::types)
+                .mapPartitions(rows -> untyped.types(rows, isGroup))
                 .collect());
         if (types.isEmpty()) {
             throw InvalidInputException.of(
@@ -110,13 +103,13 @@ public record Predictions(
         return new Predictions(sent, interpreter, values, statedBatchSize, function, ArrowInput.schema(types.get(0)));
     }
 
-    private Iterator<byte[]> types(Iterator<InternalRow> rows) {
+    private Iterator<byte[]> types(Iterator<InternalRow> rows, boolean isGroup) {
         List<UnsafeRow> sample = new ArrayList<>();
         rows.forEachRemaining(
                 row -> sample.add((UnsafeRow) row.getStruct(0, values.size()).copy()));
         return Stream.of(sample)
                 .filter(some -> !some.isEmpty())
-                .map(some -> open().types(some))
+                .map(some -> open().types(some, isGroup))
                 .iterator();
     }
 
@@ -201,8 +194,8 @@ public record Predictions(
             return predicted(ask("predict_groups", stream(rows), sizes, form.groupsFor(batchSize)));
         }
 
-        private byte[] types(List<UnsafeRow> rows) {
-            return ask("predicted_types", stream(rows.stream()), batchSize);
+        private byte[] types(List<UnsafeRow> rows, boolean isGroup) {
+            return ask("predicted_types", stream(rows.stream()), batchSize, isGroup);
         }
 
         private byte[] stream(Stream<UnsafeRow> rows) {

@@ -28,7 +28,7 @@ public final class AgentRows {
 
     /**
      * Reads the table once more for its ids, and twice for its groups. The entity column makes groups too if the model reads it, and a
-     * minibatch has room for an average one.
+     * minibatch has room for the largest one, and for two average ones.
      *
      * @param earlier those of a warm start
      * @throws InvalidInputException if a group is too large, or a column does not suit its role
@@ -42,11 +42,13 @@ public final class AgentRows {
         Optional<String> stated = configuration.value(Keys.DATA_GROUP_COLUMN);
         Optional<String> group = stated.or(() -> configuration.value(Keys.DATA_ENTITY_COLUMN))
                 .map(ComposedText::of)
-                .filter(List.of(table.schema().fieldNames())::contains);
+                .filter(List.of(table.schema().fieldNames())::contains)
+                .filter(name -> stated.isPresent()
+                        || Groups.canCompare(table.schema().apply(name).dataType()));
         this.form =
                 group.flatMap(column -> grouped(single, column, configuration)).orElse(single);
         this.notes = group.filter(any -> form.group() == null).stream()
-                .map(column -> "Minibatches mix the entities of " + column + ", because they have more rows than "
+                .map(column -> "Minibatches mix the entities of " + column + ", because they have too many rows for "
                         + Keys.BATCH_SIZE.name() + ". If the loss compares an entity's rows, state "
                         + Keys.DATA_GROUP_COLUMN.name())
                 .toList();
@@ -66,7 +68,7 @@ public final class AgentRows {
         if (isStated && !fits) {
             throw Groups.tooLarge(column, sizes.largest());
         }
-        return isStated || (fits && mean <= configuration.value(Keys.BATCH_SIZE))
+        return isStated || (fits && Math.max(2 * mean, sizes.mostRows()) <= configuration.value(Keys.BATCH_SIZE))
                 ? Optional.of(single.grouped(column, order, mean))
                 : Optional.empty();
     }
@@ -75,7 +77,7 @@ public final class AgentRows {
         SparkContext context = given.keyed().sparkSession().sparkContext();
         String group = form.group();
         if (group != null) {
-            return new Groups(given, group, form.order()).nested(form, vocabularies.in(context));
+            return new Groups(given, group, form.order()).nested(form, table.id, vocabularies.in(context));
         }
         return form.numbered().isEmpty() ? given : given.numbered(form.numbered(), vocabularies.in(context));
     }

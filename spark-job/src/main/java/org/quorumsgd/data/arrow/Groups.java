@@ -13,6 +13,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.JoinedRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.catalyst.util.GenericArrayData;
@@ -35,14 +36,14 @@ import org.quorumsgd.random.RandomStreams;
 public final class Groups {
     private static final int MOST_MEBIBYTES = 8;
     private static final String COLUMN = "_quorum_group";
-    private static final int KEY = 3;
+    private static final int KEY = 4;
 
     private final KeyedRows rows;
     private final String group;
     private final Dataset<Row> members;
 
     /** @param largest the value of the group with the most bytes */
-    record Sizes(long trainingGroups, long mostBytes, String largest) {}
+    record Sizes(long trainingGroups, long mostRows, long mostBytes, String largest) {}
 
     /** @throws InvalidInputException if a column has a type that cannot be compared */
     Groups(KeyedRows rows, String group, @Nullable String order) {
@@ -60,6 +61,7 @@ public final class Groups {
                 row.getLong(KeyedRows.HASH),
                 row.getInt(KeyedRows.SPLIT),
                 bytes,
+                row.get(KeyedRows.ID, DataTypes.StringType),
                 values.get(key, keyType),
                 values.get(rank, rankType)
             });
@@ -71,17 +73,22 @@ public final class Groups {
                         .add("hash", DataTypes.LongType)
                         .add("split", DataTypes.IntegerType)
                         .add("values", DataTypes.BinaryType)
+                        .add("id", DataTypes.StringType)
                         .add("key", keyType)
                         .add("rank", rankType));
     }
 
     private static DataType comparable(StructType schema, int column) {
         DataType type = schema.fields()[column].dataType();
-        if (!(type instanceof AtomicType) || type.equals(DataTypes.BinaryType)) {
+        if (!canCompare(type)) {
             throw InvalidInputException.of("Invalid type of column " + schema.fieldNames()[column] + ": "
                     + type.catalogString() + " (expected text, numbers or times, by which rows are grouped or sorted)");
         }
         return type;
+    }
+
+    public static boolean canCompare(DataType type) {
+        return type instanceof AtomicType && !type.equals(DataTypes.BinaryType);
     }
 
     public static boolean hasRoomFor(long bytes) {
@@ -97,23 +104,30 @@ public final class Groups {
 
     Sizes sizes() {
         Row found = TaskErrors.unwrapped(() -> members.groupBy("key", "split")
-                .agg(functions.sum(functions.length(col("values"))).as("bytes"))
+                .agg(
+                        functions.sum(functions.length(col("values"))).as("bytes"),
+                        functions.count("*").as("rows"))
                 .agg(
                         functions.count(functions.when(col("split").equalTo(KeyedRows.TRAINING), 1)),
-                        functions.max(functions.struct(col("bytes"), col("key").cast("string"))))
+                        functions.max(functions.struct(col("bytes"), col("key").cast("string"))),
+                        functions.max("rows"))
                 .head());
         return new Sizes(
                 found.getLong(0),
+                found.getLong(2),
                 found.getStruct(1).getLong(0),
                 String.valueOf(found.getStruct(1).get(1)));
     }
 
-    /** Returns one row for each group, with its ids numbered. */
-    KeyedRows nested(RowForm form, Broadcast<Vocabularies> vocabularies) {
+    /** Returns one row for each group, with its ids numbered. Its members are {@link ArrowPartition#withId}. */
+    KeyedRows nested(RowForm form, Optional<String> id, Broadcast<Vocabularies> vocabularies) {
         StructType schema = rows.schema();
         DataType keyType = schema.apply(group).dataType();
-        StructType nested =
-                new StructType().add(COLUMN, DataTypes.createArrayType(Numbering.schema(schema, form.numbered())));
+        StructType nested = new StructType()
+                .add(
+                        COLUMN,
+                        DataTypes.createArrayType(
+                                ArrowPartition.withId(Numbering.schema(schema, form.numbered()), id)));
         JavaRDD<InternalRow> sorted = TaskErrors.unwrapped(() -> members.repartition(col("key"))
                 .sortWithinPartitions("key", "split", "rank", "hash")
                 .queryExecution()
@@ -163,13 +177,13 @@ public final class Groups {
         @Override
         public InternalRow next() {
             InternalRow first = ahead.orElseThrow();
-            List<UnsafeRow> group = new ArrayList<>();
+            List<InternalRow> group = new ArrayList<>();
             long hash = 0;
             for (; ahead.isPresent() && areTogether(first, ahead.get()); ahead = following()) {
                 hash = RandomStreams.absorb(hash, ahead.get().getLong(KeyedRows.HASH));
-                group.add(numbering
-                        .apply(KeyedRows.values(ahead.get().getBinary(KeyedRows.VALUES), schema))
-                        .copy());
+                UnsafeRow member = numbering.apply(KeyedRows.values(ahead.get().getBinary(KeyedRows.VALUES), schema));
+                Object[] id = {ahead.get().get(KeyedRows.ID, DataTypes.StringType)};
+                group.add(new JoinedRow(member.copy(), new GenericInternalRow(id)));
             }
             byte[] values = nest.apply(new GenericInternalRow(new Object[] {new GenericArrayData(group.toArray())}))
                     .copy()

@@ -146,6 +146,9 @@ record PythonWorkload(
                                     suitsDelay(trial.findings()),
                                     new RoundCosts(
                                             trial.size().parameters(),
+                                            length(
+                                                    trial.findings().layout(),
+                                                    trial.findings().sparse()),
                                             Objects.requireNonNullElse(
                                                     trial.findings().stepOperations(), Double.POSITIVE_INFINITY),
                                             !trial.findings().device().equals("cpu")),
@@ -185,14 +188,17 @@ record PythonWorkload(
     /** A delay costs more than 1 % with batch normalisation, with bounds, and in a model that is mostly embeddings. */
     private static boolean suitsDelay(Trial.Findings findings) {
         Layout layout = findings.layout();
-        long embedded = layout.parameters().stream()
-                .filter(tensor -> findings.embeddings().contains(tensor.name()))
-                .mapToLong(Safetensors.Tensor::length)
-                .sum();
         return layout.dimension() >= LongRounds.LARGE
-                && embedded < 0.75 * layout.dimension()
+                && length(layout, findings.embeddings()) < 0.75 * layout.dimension()
                 && layout.buffers().isEmpty()
                 && !findings.traits().projects();
+    }
+
+    private static long length(Layout layout, List<String> parameters) {
+        return layout.parameters().stream()
+                .filter(tensor -> parameters.contains(tensor.name()))
+                .mapToLong(Safetensors.Tensor::length)
+                .sum();
     }
 
     /** Another PyTorch may round differently. */

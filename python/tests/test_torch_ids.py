@@ -70,6 +70,19 @@ def test_raw_ids_are_learnt_with_the_default_coupling(spark, first):
     assert error(first, ratings(spark, range(40))) < 0.02
 
 
+def test_embeddings_that_start_at_zero_keep_their_rate(spark):
+    def model(sizes):
+        tables = {
+            name: nn.Embedding.from_pretrained(torch.zeros(size, 1), False, sparse=True) for name, size in sizes.items()
+        }
+        return nn.ModuleDict(tables)
+
+    fitted = estimator(model=model, epochs=2).fit(ratings(spark, range(40)))
+
+    assert fitted.history.learning_rate.median() == pytest.approx(0.1)
+    assert fitted.metrics["validation_loss"] < 0.02
+
+
 def test_every_way_to_predict_gives_an_id_the_same_index(spark, first, saved):
     rows = [("ü3", 9007199254740993), ("nobody", 9007199254740994), (None, 5), ("ü39", 9007199254740992)]
     users, items = zip(*rows, strict=True)

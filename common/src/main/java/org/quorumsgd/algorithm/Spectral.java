@@ -85,7 +85,8 @@ final class Spectral extends SynchronousRule {
                         byLoss,
                         steps.peakRate(),
                         Math.max(1, Math.sqrt(byLoss.agents() / 2.0)) * steps.momentumGain(),
-                        !steps.isAdaptive() && steps.momentumGain() > 1);
+                        !steps.isAdaptive() && steps.momentumGain() > 1,
+                        steps.movesRows());
     }
 
     @Override

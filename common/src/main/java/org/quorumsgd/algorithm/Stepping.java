@@ -7,5 +7,7 @@ package org.quorumsgd.algorithm;
  * @param findsOwnRate whether it needs no learning rate
  * @param momentumGain the factor by which its momentum, which a rule may take from it, lengthens its steps
  * @param peakRate the highest learning rate of the schedule
+ * @param movesRows whether nearly all parameters are in embeddings whose rows are not diluted
  */
-public record Stepping(boolean isAdaptive, boolean findsOwnRate, double momentumGain, double peakRate) {}
+public record Stepping(
+        boolean isAdaptive, boolean findsOwnRate, double momentumGain, double peakRate, boolean movesRows) {}

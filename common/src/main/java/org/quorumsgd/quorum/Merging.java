@@ -16,6 +16,8 @@ import org.quorumsgd.vector.Vector;
 public record Merging(List<Span> embeddings, List<Span> indivisible) implements Serializable {
     public static final Merging MEAN = new Merging(List.of(), List.of());
 
+    private static final double NEARLY_ALL = 0.99;
+
     /** A short loop in a method of its own is compiled sooner and better. */
     private static final int PIECE = 1024;
 
@@ -25,6 +27,10 @@ public record Merging(List<Span> embeddings, List<Span> indivisible) implements 
     public Merging {
         embeddings = List.copyOf(embeddings);
         indivisible = List.copyOf(indivisible);
+    }
+
+    public boolean isNearlyAllEmbeddings(int parameters) {
+        return embeddings.stream().mapToLong(span -> span.end - span.begin).sum() >= NEARLY_ALL * parameters;
     }
 
     /** Returns the agents' mean statistics with the first agent's in the indivisible ones, as DistributedDataParallel shares all buffers. */

@@ -16,8 +16,10 @@ import org.quorumsgd.rule.Round;
  *
  * @param byLoss gives the lengths and the setbacks; its share of the momentum holds the share of the largest factor
  * @param isFragile whether the agents take such steps of SGD
+ * @param movesRows whether the model consists of embeddings. Agents then differ by using other rows, and no filter makes up for a low rate, so
+ *     the spread does not lower the factor below 1.
  */
-public record RateSteering(Steering byLoss, double peakRate, double largestFactor, boolean isFragile)
+public record RateSteering(Steering byLoss, double peakRate, double largestFactor, boolean isFragile, boolean movesRows)
         implements RoundRule {
     private static final double WIDE = 0.1;
 
@@ -52,7 +54,9 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
     }
 
     private double factor(Pace pace) {
-        return pace.steering() == null ? FIRST_FACTOR : pace.steering().momentumShare() * largestFactor;
+        return pace.steering() == null
+                ? (movesRows ? 1 : FIRST_FACTOR)
+                : pace.steering().momentumShare() * largestFactor;
     }
 
     @Override
@@ -71,7 +75,9 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
         boolean isCareful =
                 isFragile && (pace.step() >= (long) FIRST_ROUNDS * steps || factor(pace) > SAFE_SHARE * largestFactor);
         double change = room > 0 ? Math.min(isCareful ? GROWTH_IF_FRAGILE : FASTEST_GROWTH, Math.sqrt(room)) : 1;
-        return with(pace, Steering.State.of(pace), change * factor(pace)).after(steps, spread);
+        double least = movesRows ? Math.min(1, FASTEST_GROWTH * factor(pace)) : 0;
+        return with(pace, Steering.State.of(pace), Math.max(least, change * factor(pace)))
+                .after(steps, spread);
     }
 
     private Pace with(Pace pace, Steering.State state, double factor) {

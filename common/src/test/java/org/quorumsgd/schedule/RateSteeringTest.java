@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RateSteeringTest {
-    private final RateSteering rule = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, 4, false);
+    private final RateSteering rule = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, 4, false, false);
     private Pace pace = Pace.START;
     private int rounds;
 
@@ -48,7 +48,7 @@ final class RateSteeringTest {
     @ParameterizedTest
     @CsvSource({"8, 20, 0.1", "32, 5, 0.1", "32, 10, 0.2", "64, 40, 0.2"})
     void onlyManyAgentsInLongRoundsMaySpreadFurther(int agents, int steps, double distance) {
-        RateSteering steering = new RateSteering(new Steering(1000, steps, agents, 0), 0.01, 4, false);
+        RateSteering steering = new RateSteering(new Steering(1000, steps, agents, 0), 0.01, 4, false, false);
 
         Pace next = steering.afterExchange(Pace.START, steps, distance * distance, 1, 0.01);
 
@@ -58,7 +58,7 @@ final class RateSteeringTest {
     @ParameterizedTest
     @CsvSource({"100, 4", "10, 2"})
     void theFactorOfSgdDoublesOnlyInTheFirstRoundsAndWhileItIsSafe(double largest, int doublings) {
-        RateSteering ofSgd = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, largest, true);
+        RateSteering ofSgd = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, largest, true, false);
         Pace pace = Pace.START;
 
         for (int round = 0; round < 6; round++) {

@@ -38,7 +38,7 @@ final class SpectralRules {
                 List.of(Setting.of(Keys.ALGORITHM, Algorithm.SPECTRAL), Setting.of(Keys.COUPLING_PERIOD, period)));
         SynchronousRule rule = SynchronousRule.of(configuration);
         IUpdater any = Updaters.of(network).keySet().iterator().next();
-        Stepping stepping = new Stepping(Updaters.isAdaptive(any), false, Updaters.momentumGain(any), 1);
+        Stepping stepping = new Stepping(Updaters.isAdaptive(any), false, Updaters.momentumGain(any), 1, false);
         RoundRule steering = rule.steer(new Steering(Integer.MAX_VALUE, period, agents, 0), configuration, stepping);
         // Running statistics do not suit an average of the parameters.
         boolean hasBatchNorm =

@@ -129,7 +129,8 @@ public record Experiment(
                         || configuration.value(Keys.OPTIMISER_NAME).isAdam(),
                 workload.optimiser().findsOwnRate(),
                 workload.optimiser().momentumGain(),
-                peak);
+                peak,
+                workload.merging().isNearlyAllEmbeddings(workload.parameters()));
     }
 
     /** Multiplications with an addition each in the forward passes of a round, of all agents; NaN where nobody knows. */

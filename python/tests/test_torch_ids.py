@@ -195,8 +195,14 @@ def test_what_cannot_be_numbered_gets_one_line(spark, saved, change, keys, line)
         )
 
 
-def test_the_guide_runs_as_it_is_written(spark):
-    guide = (ROOT / "docs" / "ids.md").read_text()
+def test_the_guide_runs_as_it_is_written(spark, tmp_path):
+    import transformers
+
+    words = ["[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]", "where", "is", "order", "parcel", *map(str, range(1000))]
+    transformers.BertTokenizer({word: i for i, word in enumerate(words)}).save_pretrained(tmp_path)
+    sizes = {"hidden_size": 16, "num_hidden_layers": 1, "num_attention_heads": 1, "intermediate_size": 16}
+    transformers.BertModel(transformers.BertConfig(vocab_size=len(words), **sizes)).save_pretrained(tmp_path)
+    guide = (ROOT / "docs" / "ids.md").read_text().replace("sentence-transformers/all-MiniLM-L6-v2", str(tmp_path))
     names = {"__name__": "__main__"}
 
     exec("".join(re.findall(r"(?s)```python\n(.*?)```", guide)), names)
@@ -208,3 +214,7 @@ def test_the_guide_runs_as_it_is_written(spark):
     assert {len(row.vector) for row in names["vectors"].collect()} == {16}
     last_weeks = names["forecasts"].selectExpr("avg(abs(forecast - sales))", "avg(abs(week_before - sales))").first()
     assert last_weeks[0] < 0.9 * last_weeks[1]
+    names["encoder"].module().save(str(tmp_path / "tuned"))
+    row = names["embedded"].first()
+    reopened = names["SentenceTransformer"](str(tmp_path / "tuned")).encode(row.question, normalize_embeddings=True)
+    assert row.prediction == pytest.approx(reopened.tolist(), abs=1e-5)

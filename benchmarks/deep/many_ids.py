@@ -120,16 +120,29 @@ def with_distributor(table: DataFrame, work: Path, keys: dict[str, Any]) -> tupl
     return module, lambda: columns(work / "numbered" / "held=true")
 
 
+def with_plain_loop(table: DataFrame, work: Path, keys: dict[str, Any]) -> tuple[nn.Module, Any]:
+    """One process with one agent's minibatch, for the time of a step. It numbers the held-out ids too."""
+    torch.set_num_threads(1)
+    rows, held = columns(work / "clicks"), torch.tensor(pq.read_table(work / "clicks")["held"].to_numpy())
+    rows |= {name: 1 + rows[name].unique(return_inverse=True)[1] for name in IDS}
+    stepper = optimizer(module := Recommender({name: 1 + int(rows[name].max()) for name in IDS}))
+    for chosen in (~held).nonzero()[torch.randperm(int((~held).sum())), 0].split(BATCH):
+        stepper.zero_grad()
+        torch.autograd.backward(noted_loss(module, {name: each[chosen] for name, each in rows.items()}, work / "plain"))
+        stepper.step()
+    return module, lambda: {name: each[held] for name, each in rows.items()}
+
+
 def median_step(times: Path) -> float:
     notes = sorted(tuple(map(float, line.split())) for line in times.read_text().splitlines())
     return statistics.median(later[1] - one[1] for one, later in pairwise(notes) if one[0] == later[0])
 
 
 def main() -> None:
-    programs = {"quorum": with_quorum, "ddp": with_distributor}
+    programs = {"quorum": with_quorum, "ddp": with_distributor, "plain": with_plain_loop}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rows", type=int, default=5_550_000, help="the default gives 5 million users")
-    parser.add_argument("--programs", nargs="+", choices=list(programs), default=list(programs))
+    parser.add_argument("--programs", nargs="+", choices=list(programs), default=["quorum", "ddp"])
     parser.add_argument("--set", type=json.loads, default={}, help="further keywords of Quorum's estimator, as JSON")
     options = parser.parse_args()
     for name in options.programs:

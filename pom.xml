@@ -474,6 +474,8 @@
             <environmentVariables>
               <!-- Deeplearning4j repeats its bits for a fixed number of threads only. -->
               <OMP_NUM_THREADS>1</OMP_NUM_THREADS>
+              <!-- The archived runs of the releases have these kernels. With others, the loss of a resumed resnet drifts away from theirs. -->
+              <OPENBLAS_CORETYPE>Haswell</OPENBLAS_CORETYPE>
               <SPARK_LOCAL_IP>127.0.0.1</SPARK_LOCAL_IP>
               <!-- Java reads names of files in the encoding of the locale, and a new account may have none. -->
               <LC_ALL>C.UTF-8</LC_ALL>

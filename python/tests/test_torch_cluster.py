@@ -16,13 +16,14 @@ from pathlib import Path
 
 import pyspark
 import pytest
+import torch
 import troubled
 from pyspark.ml.evaluation import RegressionEvaluator
 from pyspark.ml.tuning import CrossValidator, ParamGridBuilder
 from torch_models import digits
 from troubled import estimator, once, restarts, sha256, steps, table
 
-from quorumsgd import TrainingError
+from quorumsgd import QuorumTorch, TrainingError
 
 
 def paced(rows):
@@ -77,6 +78,29 @@ def killed_beside_a_busy_executor(spark, directory):
         hook = once(directory / name, 22, lambda: os.kill(digits.jvm(), signal.SIGKILL))
         fitted = estimator(directory / name, hook, checkpoint_every_rounds=3).fit(table(spark))
         assert (sha256(fitted), len(restarts(fitted))) == (expected, 1)
+
+
+def killed_with_ids_and_groups(spark, directory):
+    def fit(hook):
+        def loss(model, rows):
+            hook(rows)
+            return sum(each.softmax(0)[0] for each in model(rows["item"])[:, 0].split(rows.group_sizes))
+
+        return QuorumTorch(
+            model=lambda sizes: torch.nn.Embedding(sizes["item"], 1024, sparse=True),
+            loss=loss,
+            optimizer=lambda model: torch.optim.Adagrad(model.parameters()),
+            vocabularies=["item"],
+            group_column="query",
+            agents=2,
+            batch_size=64,
+            epochs=1,
+            checkpoint_every_rounds=3,
+        ).fit(spark.range(4000).selectExpr("id DIV 8 AS query", "concat('i', id % 1499) AS item"))
+
+    expected = sha256(fit(lambda rows: None))
+    fitted = fit(once(directory, 12, lambda: os.kill(digits.jvm(), signal.SIGKILL)))
+    assert (sha256(fitted), len(restarts(fitted))) == (expected, 1)
 
 
 def is_held_up(directory):
@@ -162,6 +186,7 @@ MIGRATING = LEAVING | {f"spark.storage.decommission{kind}.enabled": True for kin
     [
         (beside_another_job, {"spark.locality.wait": 0}),
         (killed, {}),
+        (killed_with_ids_and_groups, {}),
         (decommissioned, MIGRATING),
         pytest.param(beside_another_job, {}, marks=pytest.mark.long),
         pytest.param(with_a_spare_executor, {"spark.locality.wait": 0, "executors": 4}, marks=pytest.mark.long),

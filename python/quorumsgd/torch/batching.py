@@ -159,7 +159,7 @@ def _sizes(column: pa.Array) -> Numbers:
     return np.ones(len(column), np.int64)
 
 
-def agree(one: pa.Table, other: pa.Table, rounding: float) -> bool:
+def agree(one: pa.Table, other: pa.Table, rounding: float = _ROUNDING) -> bool:
     pairs = zip(one.columns, other.cast(one.schema).columns, strict=True)
     return all(_are_close(mine.combine_chunks(), theirs.combine_chunks(), rounding) for mine, theirs in pairs)
 

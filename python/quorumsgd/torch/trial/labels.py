@@ -15,8 +15,6 @@ from quorumsgd.torch.network import Network
 from quorumsgd.torch.position import Position
 from quorumsgd.torch.rejection import RejectedError
 
-_ROUNDING = 1e-4
-
 
 def describe_predictions(
     network: Network, batch: pa.RecordBatch, label: str, layout: Layout, position: Position
@@ -70,7 +68,7 @@ def _needs_groups(network: Network, batch: pa.RecordBatch) -> bool:
             pa.Table.from_batches(predictions.of(network, [each], None))
             for each in (batch, groups.flat(batch).take(some))
         )
-        return not batching.agree(whole.take(some), apart, _ROUNDING)
+        return not batching.agree(whole.take(some), apart)
     except Exception:
         return True
 

@@ -3,7 +3,6 @@ package org.quorumsgd.backend.python;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.FloatBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,8 +17,6 @@ import org.quorumsgd.data.arrow.Vocabularies;
 import org.quorumsgd.engine.sharding.DriverVector;
 import org.quorumsgd.platform.disk.FileVector;
 import org.quorumsgd.run.Safetensors;
-import org.quorumsgd.vector.Slices;
-import org.quorumsgd.vector.Vector;
 
 /** The PyTorch model of the run that a warm start continues. */
 public record EarlierModel(SavedRun run, PythonModel model) {
@@ -79,8 +76,8 @@ public record EarlierModel(SavedRun run, PythonModel model) {
             }
             run.verify(PythonModel.WEIGHTS);
             try (InputStream in = run.directory().open(PythonModel.WEIGHTS);
-                    FileVector parameters = copyOf(initial.parameters());
-                    FileVector statistics = copyOf(initial.statistics())) {
+                    FileVector parameters = FileVector.copyOf(initial.parameters());
+                    FileVector statistics = FileVector.copyOf(initial.statistics())) {
                 layout.readInto(
                         run.directory().path() + "/" + PythonModel.WEIGHTS, in, model.layout(), parameters, statistics);
                 return new Model(DriverVector.of(parameters), DriverVector.of(statistics));
@@ -88,14 +85,6 @@ public record EarlierModel(SavedRun run, PythonModel model) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static FileVector copyOf(Vector vector) {
-        return FileVector.filled(vector.length(), copy -> {
-            for (int slice = 0; slice < Slices.count(vector.length()); slice++) {
-                copy.write(slice * Slices.LENGTH, FloatBuffer.wrap(Slices.of(vector, slice)));
-            }
-        });
     }
 
     /** Names the tensors of a later model that start afresh, and those that have not merely gained rows. */

@@ -57,6 +57,11 @@ public final class FileVector implements StoredVector, AutoCloseable {
         if (vector instanceof Source source) {
             return source.inFile();
         }
+        return copyOf(vector);
+    }
+
+    /** Returns the values of any vector in a new file, which the caller may overwrite and closes. */
+    public static FileVector copyOf(Vector vector) {
         return filled(vector.length(), copy -> {
             for (int slice = 0; slice < Slices.count(copy.length); slice++) {
                 copy.write(slice * Slices.LENGTH, FloatBuffer.wrap(Slices.of(vector, slice)));

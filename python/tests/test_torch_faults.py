@@ -38,6 +38,7 @@ def undisturbed(rows, tmp_path_factory):
         (24, troubled.deadlock, r"no progress for 5 s: the Python process \d+ is in .* < deadlock \(troubled.py:\d+\)"),
         (22, troubled.hold_the_gil, r"no progress for 5 s: .* holds the GIL in hold_the_gil \(troubled.py:\d+\)"),
         (22, troubled.stop, r"no progress for 5 s: the Python process \d+ is stopped"),
+        (22, troubled.wait_and_stop, r"no progress for 5 s: the Python process \d+ is stopped"),
     ],
 )
 def test_a_lost_worker_is_replaced_and_the_other_one_stays(rows, undisturbed, tmp_path, step, action, cause):

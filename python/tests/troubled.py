@@ -135,6 +135,12 @@ def stop():
     os.kill(os.getpid(), signal.SIGSTOP)
 
 
+def wait_and_stop():
+    """The wait is long enough for the worker to report its stack."""
+    time.sleep(0.5)
+    stop()
+
+
 def die():
     os.kill(os.getpid(), signal.SIGKILL)
 

@@ -72,7 +72,7 @@ def _look(thread: int) -> None:
         seen, looks = count, looks + 1 if count == seen else 0
         if looks == 0:
             _sign("")
-        elif looks == _LOOKS_TO_STALL and not _is_idle:
+        elif looks >= _LOOKS_TO_STALL and not _is_idle:
             _sign(_stack(sys._current_frames().get(thread)))
         time.sleep(_look_seconds)
 

@@ -65,10 +65,11 @@ final class HangWatch implements AutoCloseable {
             seen = progress;
             double floor =
                     Math.max(floorSeconds, progress > 0 ? LOOKS_PER_FLOOR * lookSeconds : FLOOR_OF_IMPORTS_SECONDS);
-            String stall = 2 * looks * lookSeconds >= floor ? process.stall() : "";
+            double seconds = looks * lookSeconds;
+            String stall = 2 * seconds >= floor ? process.stall(seconds) : "";
             int doublings = supervisor.doublings();
             double limit = floor * (RoundDeadline.LONG * (1 << doublings));
-            if (looks * lookSeconds >= limit) {
+            if (seconds >= limit) {
                 supervisor.doubleUpTo(doublings + 1);
                 hung.accept(new Hang(String.format(
                         Locale.ROOT,

@@ -24,9 +24,11 @@ final class WorkerOutput {
     /** A frame of Python's {@code faulthandler}, which writes the stacks of a process that holds the GIL, the main thread's last. */
     private static final Pattern FRAME = Pattern.compile("  File \"(?:.*/)?(.*)\", line (\\d+) in (.*)");
 
+    private record Stack(String frames, long nanoTime) {}
+
     private final Thread reader;
     private final Deque<String> lastLines = new ArrayDeque<>();
-    private final Map<Long, String> stacks = new TreeMap<>();
+    private final Map<Long, Stack> stacks = new TreeMap<>();
     private final List<String> framesWithGil = new ArrayList<>();
     private long progress;
 
@@ -59,7 +61,7 @@ final class WorkerOutput {
             stacks.remove(process);
             framesWithGil.clear();
         } else {
-            stacks.put(process, stack);
+            stacks.put(process, new Stack(stack, System.nanoTime()));
         }
     }
 
@@ -81,15 +83,22 @@ final class WorkerOutput {
         return progress;
     }
 
-    /** Returns where the worker and its preparing processes are stuck. */
-    synchronized String stall(long worker) {
+    /**
+     * Returns where the worker and its preparing processes have been stuck for so long. A stuck process repeats its stack at each look. One that has
+     * been silent for half of that time is stopped, dead or holds the GIL, and may have left the place that it last reported.
+     */
+    synchronized String stall(long worker, double seconds) {
+        long now = System.nanoTime();
+        stacks.values().removeIf(stack -> (now - stack.nanoTime()) / 1e9 > seconds / 2);
+
         List<String> parts = new ArrayList<>();
         if (stacks.containsKey(worker)) {
-            parts.add("the Python process " + worker + " is in " + stacks.get(worker));
+            parts.add("the Python process " + worker + " is in "
+                    + stacks.get(worker).frames());
         }
         stacks.forEach((process, stack) -> {
-            if (process != worker && ProcessHandle.of(process).isPresent()) {
-                parts.add("the process " + process + ", which runs prepare, is in " + stack);
+            if (process != worker) {
+                parts.add("the process " + process + ", which runs prepare, is in " + stack.frames());
             }
         });
         if (!framesWithGil.isEmpty()) {

@@ -95,8 +95,8 @@ final class WorkerProcess {
         return output.progress();
     }
 
-    String stall() {
-        return output.stall(process.pid());
+    String stall(double seconds) {
+        return output.stall(process.pid(), seconds);
     }
 
     /** Kills it with all its children, which may be stopped, and which would keep its pipes open. */

@@ -56,7 +56,11 @@ def test_a_lost_worker_is_replaced_and_the_other_one_stays(rows, undisturbed, tm
 
 @pytest.mark.parametrize(
     ("action", "cause"),
-    [(troubled.deadlock, "which runs prepare, is in .* deadlock"), (troubled.stop, r"_await \(preparation.py")],
+    [
+        (troubled.deadlock, "which runs prepare, is in .* deadlock"),
+        (troubled.hold_the_gil, "or a child holds the GIL in hold_the_gil"),
+        (troubled.stop, r"_await \(preparation.py"),
+    ],
 )
 def test_a_hang_in_prepare_is_located_and_ended(rows, undisturbed, tmp_path, action, cause):
     def hang():
@@ -98,7 +102,7 @@ def test_an_evaluation_and_the_check_of_the_saved_model_are_tried_again(rows, un
 
 def test_slow_steps_cost_one_restart_and_a_long_round_none(rows, undisturbed, tmp_path):
     def slow(batch):
-        time.sleep({6: 2, 7: 2, 8: 2, 22: 6.5, 32: 6.5}.get(batch.step, 0))
+        time.sleep({6: 2, 7: 2, 8: 2, 22: 8, 32: 6.5}.get(batch.step, 0))
 
     fitted = estimator(tmp_path, slow, checkpoint_every_rounds=2, **FLOOR).fit(rows)
 

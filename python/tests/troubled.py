@@ -136,7 +136,9 @@ def stop():
 
 
 def wait_and_stop():
-    """The wait is long enough for the worker to report its stack."""
+    """The worker reports its stack, that it holds the GIL, and its stack again. None of it is true when it stops."""
+    time.sleep(0.5)
+    ctypes.PyDLL(None).usleep(500_000)
     time.sleep(0.5)
     stop()
 

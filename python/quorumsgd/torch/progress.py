@@ -64,7 +64,7 @@ def _stop_timer() -> None:
 
 
 def _look(thread: int) -> None:
-    seen, looks = -1, 0
+    seen, looks, stack = -1, 0, ""
     while True:
         with _timer:  # It runs out only if a call holds the GIL, and so stops this thread too.
             faulthandler.dump_traceback_later(_look_seconds * (_LOOKS_TO_STALL + 1), file=_signs)
@@ -73,7 +73,9 @@ def _look(thread: int) -> None:
         if looks == 0:
             _sign("")
         elif looks >= _LOOKS_TO_STALL and not _is_idle:
-            _sign(_stack(sys._current_frames().get(thread)))
+            if looks == _LOOKS_TO_STALL:  # Only once, because the executor reports each change.
+                stack = _stack(sys._current_frames().get(thread))
+            _sign(stack)
         time.sleep(_look_seconds)
 
 

@@ -6,8 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +32,11 @@ final class WorkerOutput {
     private final Deque<String> lastLines = new ArrayDeque<>();
     private final Map<Long, Stack> stacks = new TreeMap<>();
     private final List<String> framesWithGil = new ArrayList<>();
+    private final Set<Long> processes = new HashSet<>();
+
+    /** The frames do not name their process. It is one of these, which have given no sign since. */
+    private final Set<Long> mayHoldGil = new HashSet<>();
+
     private long progress;
 
     WorkerOutput(Process process) {
@@ -56,6 +63,8 @@ final class WorkerOutput {
     }
 
     private synchronized void signed(long process, String stack) {
+        processes.add(process);
+        mayHoldGil.remove(process);
         if (stack.isEmpty()) {
             progress++;
             stacks.remove(process);
@@ -73,6 +82,7 @@ final class WorkerOutput {
         Matcher frame = FRAME.matcher(line);
         if (line.endsWith("(most recent call first):")) {
             framesWithGil.clear();
+            mayHoldGil.addAll(processes);
         } else if (frame.matches() && framesWithGil.size() < KEPT_FRAMES) {
             framesWithGil.add(frame.group(3) + " (" + frame.group(1) + ":" + frame.group(2) + ")");
         }
@@ -101,7 +111,7 @@ final class WorkerOutput {
                 parts.add("the process " + process + ", which runs prepare, is in " + stack.frames());
             }
         });
-        if (!framesWithGil.isEmpty()) {
+        if (!framesWithGil.isEmpty() && !mayHoldGil.isEmpty()) {
             parts.add("the Python process " + worker + " or a child holds the GIL in "
                     + String.join(" < ", framesWithGil));
         }

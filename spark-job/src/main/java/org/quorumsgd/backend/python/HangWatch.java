@@ -60,16 +60,15 @@ final class HangWatch implements AutoCloseable {
         long looks = 0;
         String reported = "";
         while (sleeps()) {
-            long progress = process.progress();
+            long progress = process.look();
             looks = progress == seen && isAwaited.getAsBoolean() ? looks + 1 : 0;
             seen = progress;
             double floor =
                     Math.max(floorSeconds, progress > 0 ? LOOKS_PER_FLOOR * lookSeconds : FLOOR_OF_IMPORTS_SECONDS);
-            double seconds = looks * lookSeconds;
-            String stall = 2 * seconds >= floor ? process.stall(seconds) : "";
+            String stall = 2 * looks * lookSeconds >= floor ? process.stall(looks) : "";
             int doublings = supervisor.doublings();
             double limit = floor * (RoundDeadline.LONG * (1 << doublings));
-            if (seconds >= limit) {
+            if (looks * lookSeconds >= limit) {
                 supervisor.doubleUpTo(doublings + 1);
                 hung.accept(new Hang(String.format(
                         Locale.ROOT,

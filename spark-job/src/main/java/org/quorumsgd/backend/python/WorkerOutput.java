@@ -26,7 +26,7 @@ final class WorkerOutput {
     /** A frame of Python's {@code faulthandler}, which writes the stacks of a process that holds the GIL, the main thread's last. */
     private static final Pattern FRAME = Pattern.compile("  File \"(?:.*/)?(.*)\", line (\\d+) in (.*)");
 
-    private record Stack(String frames, long nanoTime) {}
+    private record Stack(String frames, long look) {}
 
     private final Thread reader;
     private final Deque<String> lastLines = new ArrayDeque<>();
@@ -38,6 +38,7 @@ final class WorkerOutput {
     private final Set<Long> mayHoldGil = new HashSet<>();
 
     private long progress;
+    private long looks;
 
     WorkerOutput(Process process) {
         reader = new Thread(() -> read(process), "quorum-python-output");
@@ -70,7 +71,7 @@ final class WorkerOutput {
             stacks.remove(process);
             framesWithGil.clear();
         } else {
-            stacks.put(process, new Stack(stack, System.nanoTime()));
+            stacks.put(process, new Stack(stack, looks));
         }
     }
 
@@ -93,13 +94,18 @@ final class WorkerOutput {
         return progress;
     }
 
+    /** Counts a look of the {@link HangWatch}, and returns the progress. */
+    synchronized long look() {
+        looks++;
+        return progress;
+    }
+
     /**
-     * Returns where the worker and its preparing processes have been stuck for so long. A stuck process repeats its stack at each look. One that has
-     * been silent for half of that time is stopped, dead or holds the GIL, and may have left the place that it last reported.
+     * Returns where the worker and its preparing processes have been stuck for so many looks. A stuck process repeats its stack at each. One that has
+     * been silent for half of them is stopped, dead or holds the GIL, and may have left the place that it last reported.
      */
-    synchronized String stall(long worker, double seconds) {
-        long now = System.nanoTime();
-        stacks.values().removeIf(stack -> (now - stack.nanoTime()) / 1e9 > seconds / 2);
+    synchronized String stall(long worker, long stalledLooks) {
+        stacks.values().removeIf(stack -> 2 * (looks - stack.look()) > stalledLooks);
 
         List<String> parts = new ArrayList<>();
         if (stacks.containsKey(worker)) {

@@ -95,8 +95,12 @@ final class WorkerProcess {
         return output.progress();
     }
 
-    String stall(double seconds) {
-        return output.stall(process.pid(), seconds);
+    long look() {
+        return output.look();
+    }
+
+    String stall(long looks) {
+        return output.stall(process.pid(), looks);
     }
 
     /** Kills it with all its children, which may be stopped, and which would keep its pipes open. */

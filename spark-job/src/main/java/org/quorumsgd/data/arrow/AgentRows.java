@@ -74,7 +74,7 @@ public final class AgentRows {
     }
 
     private KeyedRows formed(KeyedRows given) {
-        SparkContext context = given.keyed().sparkSession().sparkContext();
+        SparkContext context = given.session().sparkContext();
         String group = form.group();
         if (group != null) {
             return new Groups(given, group, form.order()).nested(form, table.id, vocabularies.in(context));
@@ -137,10 +137,10 @@ public final class AgentRows {
      * @throws InvalidInputException if the rows are not those that were counted
      */
     public ArrowPartitions partition(SparkSession session, int agents, HadoopFiles files, String directory) {
-        KeyedRows dealt = rows.keyed().sparkSession().sparkContext().isStopped() ? formed(table.rowsIn(session)) : rows;
+        KeyedRows dealt = rows.session().sparkContext().isStopped() ? formed(table.rowsIn(session)) : rows;
         StructType schema = rows.schema();
         StructType written = ArrowPartition.withId(schema, table.id.filter(any -> form.group() == null));
-        List<ArrowPartition> partitions = TaskErrors.unwrapped(() -> SpreadCopies.of(dealt.keyed(), agents)
+        List<ArrowPartition> partitions = TaskErrors.unwrapped(() -> SpreadCopies.of(dealt.table(), agents)
                 .mapPartitionsWithIndex(
                         (agent, own) -> List.of(ArrowPartition.write(own, schema, written, files, directory, agent))
                                 .iterator(),

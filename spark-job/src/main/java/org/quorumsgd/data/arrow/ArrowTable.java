@@ -120,7 +120,7 @@ public final class ArrowTable {
     public Dataset<Row> test() {
         StructType schema = schema();
         return SparkLine.table(
-                rows.keyed().sparkSession(),
+                rows.session(),
                 rows.rdd()
                         .filter(row -> row.getInt(KeyedRows.SPLIT) == KeyedRows.TEST)
                         .<InternalRow>map(row -> KeyedRows.values(row.getBinary(KeyedRows.VALUES), schema))

@@ -67,7 +67,7 @@ public final class Groups {
             });
         });
         this.members = SparkLine.table(
-                rows.keyed().sparkSession(),
+                rows.session(),
                 withKeys.rdd(),
                 new StructType()
                         .add("hash", DataTypes.LongType)

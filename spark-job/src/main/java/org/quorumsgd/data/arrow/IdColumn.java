@@ -115,9 +115,10 @@ record IdColumn(String name, int place, DataType type, boolean isList, String vo
                 throw InvalidInputException.of("Invalid id in column " + name + ": " + number
                         + " (expected text or a whole number; a double keeps only 15 digits)");
             }
-            id = number.longValue();
         }
         return OptionalLong.of(
-                Vocabulary.key(id instanceof UTF8String text ? text : UTF8String.fromString(id.toString())));
+                id instanceof Number number
+                        ? Vocabulary.key(number.longValue())
+                        : Vocabulary.key(id instanceof UTF8String text ? text : UTF8String.fromString(id.toString())));
     }
 }

@@ -5,9 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Spliterator;
-import java.util.Spliterators;
-import java.util.stream.StreamSupport;
+import org.apache.commons.collections4.IteratorUtils;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.Column;
@@ -41,9 +39,9 @@ import org.quorumsgd.run.SplitRule;
  * so neither depends on files, partitions or order.
  *
  * @param schema of the selected columns
- * @param keyed has the columns {@link #HASH}, {@link #SPLIT}, {@link #VALUES}, the bytes of an {@code UnsafeRow}, {@link #ID} and {@link #POSITION}
+ * @param rdd has the columns {@link #HASH}, {@link #SPLIT}, {@link #VALUES}, the bytes of an {@code UnsafeRow}, {@link #ID} and {@link #POSITION}
  */
-record KeyedRows(StructType schema, Dataset<Row> keyed) {
+record KeyedRows(SparkSession session, StructType schema, JavaRDD<InternalRow> rdd) {
     static final int HASH = 0;
     static final int SPLIT = 1;
     static final int VALUES = 2;
@@ -59,12 +57,11 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
     static final int TEST = 2;
     static final int SPLITS = 3;
 
-    private static final StructType KEYED = new StructType()
+    private static final StructType DEALT = new StructType()
             .add("hash", DataTypes.LongType)
             .add("split", DataTypes.IntegerType)
             .add("values", DataTypes.BinaryType)
-            .add("id", DataTypes.StringType)
-            .add("position", DataTypes.DoubleType);
+            .add("id", DataTypes.StringType);
     private static final String SELECTED = "_quorum_values";
 
     /**
@@ -99,16 +96,17 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
         Keying keying = new Keying(schema, split.rule());
         JavaRDD<InternalRow> keyed =
                 WideTables.computed(rows, table.schema().size()).toJavaRDD().mapPartitions(keying::keyed);
-        return new KeyedRows(schema, SparkLine.table(session, keyed.rdd(), KEYED));
+        return new KeyedRows(session, schema, keyed);
     }
 
-    JavaRDD<InternalRow> rdd() {
-        return keyed.queryExecution().toRdd().toJavaRDD();
+    /** Returns the rows as a table to be dealt, which needs no positions. */
+    Dataset<Row> table() {
+        return SparkLine.table(session, rdd.rdd(), DEALT);
     }
 
     /** Returns other rows of the same session. */
     KeyedRows with(StructType values, JavaRDD<InternalRow> rows) {
-        return new KeyedRows(values, SparkLine.table(keyed.sparkSession(), rows.rdd(), KEYED));
+        return new KeyedRows(session, values, rows);
     }
 
     /** Returns these rows with indices in place of their ids, and with the same hashes. */
@@ -116,8 +114,9 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
         StructType given = schema;
         return with(Numbering.schema(given, columns), rdd().mapPartitions(rows -> {
             Numbering numbering = new Numbering(given, columns, vocabularies.value());
-            return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows, Spliterator.ORDERED), false)
-                    .<InternalRow>map(row -> new GenericInternalRow(new Object[] {
+            return IteratorUtils.transformedIterator(
+                    rows,
+                    row -> new GenericInternalRow(new Object[] {
                         row.getLong(HASH),
                         row.getInt(SPLIT),
                         numbering
@@ -126,8 +125,7 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
                                 .getBytes(),
                         row.get(ID, DataTypes.StringType),
                         row.get(POSITION, DataTypes.DoubleType)
-                    }))
-                    .iterator();
+                    }));
         }));
     }
 

@@ -54,7 +54,9 @@ final class RowCounts implements Serializable {
     }
 
     private void offer(long hash, byte[] values) {
-        sample.put(hash, values);
+        if (sample.size() < SAMPLE || hash < sample.lastKey()) {
+            sample.put(hash, values);
+        }
         if (sample.size() > SAMPLE) {
             sample.pollLastEntry();
         }

@@ -15,6 +15,7 @@ final class Vocabulary implements Serializable {
     static final Vocabulary EMPTY = new Vocabulary(new long[1]);
 
     private static final long serialVersionUID = 1L;
+    private static final long BASIS = 0xCBF29CE484222325L;
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     /** By index; that of {@link #UNKNOWN} means nothing. */
@@ -28,11 +29,25 @@ final class Vocabulary implements Serializable {
     }
 
     static long key(UTF8String text) {
-        long hash = 0xCBF29CE484222325L;
+        long hash = BASIS;
         for (byte each : text.getBytes()) {
-            hash = (hash ^ Byte.toUnsignedLong(each)) * 0x100000001B3L;
+            hash = absorb(hash, each);
         }
         return hash;
+    }
+
+    /** Returns the key of a number's text, without making that text. */
+    static long key(long number) {
+        return number < 0 ? absorbDigits(absorb(BASIS, (byte) '-'), number) : absorbDigits(BASIS, -number);
+    }
+
+    /** The number is negated, because the smallest long has no opposite. */
+    private static long absorbDigits(long hash, long negated) {
+        return absorb(negated <= -10 ? absorbDigits(hash, negated / 10) : hash, (byte) ('0' - negated % 10));
+    }
+
+    private static long absorb(long hash, byte next) {
+        return (hash ^ Byte.toUnsignedLong(next)) * 0x100000001B3L;
     }
 
     int index(long key) {

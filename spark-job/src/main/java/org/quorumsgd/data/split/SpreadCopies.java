@@ -6,15 +6,19 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.commons.collections4.IteratorUtils;
+import org.apache.commons.collections4.Predicate;
+import org.apache.commons.collections4.iterators.PeekingIterator;
+import org.apache.commons.lang3.ArrayUtils;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.JoinedRow;
 import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.platform.compat.SparkLine;
 import org.quorumsgd.random.RandomStreams;
@@ -31,19 +35,27 @@ public final class SpreadCopies {
     private SpreadCopies() {}
 
     /**
-     * Returns the rows with their {@link #place} as a last column. Only the further copies are shuffled twice.
+     * Returns the rows with their {@link #place} as a last column. Only those that share their hash are shuffled twice, and sorted by all
+     * columns. A sort by the hash alone is a radix sort.
      *
      * @param rows their first columns are the hash and the number of the part of the split; the others break ties
      */
     public static JavaRDD<InternalRow> of(Dataset<Row> rows, int partitions) {
-        JavaRDD<InternalRow> all =
-                sorted(rows, rows.columns()[HASH], partitions).mapPartitions(SpreadCopies::placed);
-        StructType placed = rows.schema().add(PLACE, DataTypes.LongType);
-        JavaRDD<InternalRow> further = all.filter(SpreadCopies::isFurtherCopy);
+        Column hash = col(rows.columns()[HASH]);
+        Column[] order = Stream.of(rows.columns()).map(name -> col(name)).toArray(Column[]::new);
+        SparkSession session = rows.sparkSession();
+        JavaRDD<InternalRow> all = rdd(rows.repartition(partitions, hash).sortWithinPartitions(hash));
+        JavaRDD<InternalRow> tied = all.mapPartitions(sorted -> withTies(sorted, true));
+        JavaRDD<InternalRow> placed = rdd(SparkLine.table(session, tied.rdd(), rows.schema())
+                        .sortWithinPartitions(order))
+                .mapPartitions(SpreadCopies::placed);
         JavaRDD<InternalRow> moved =
-                sorted(SparkLine.table(rows.sparkSession(), further.rdd(), placed), PLACE, partitions);
+                rdd(SparkLine.table(session, placed.rdd(), rows.schema().add(PLACE, DataTypes.LongType))
+                        .repartition(partitions, col(PLACE))
+                        .sortWithinPartitions(ArrayUtils.insert(0, order, col(PLACE))));
+        JavaRDD<InternalRow> single = all.mapPartitions(sorted -> placed(withTies(sorted, false)));
         // Spark may replace an empty shuffle by no partitions.
-        return moved.getNumPartitions() == 0 ? all : all.zipPartitions(moved, SpreadCopies::merged);
+        return moved.getNumPartitions() == 0 ? single : single.zipPartitions(moved, SpreadCopies::merged);
     }
 
     /** Returns the hash of a row, unless it is a further copy. */
@@ -55,18 +67,27 @@ public final class SpreadCopies {
         return place(placed) != placed.getLong(HASH);
     }
 
-    private static JavaRDD<InternalRow> sorted(Dataset<Row> rows, String key, int partitions) {
-        Column[] order = Stream.concat(Stream.of(key), Stream.of(rows.columns()))
-                .map(name -> col(name))
-                .toArray(Column[]::new);
-        return rows.repartition(partitions, col(key))
-                .sortWithinPartitions(order)
-                .queryExecution()
-                .toRdd()
-                .toJavaRDD();
+    private static JavaRDD<InternalRow> rdd(Dataset<Row> rows) {
+        return rows.queryExecution().toRdd().toJavaRDD();
     }
 
-    /** Leaves out the further copies of the first side. Spark overwrites a row with the next one, so a side moves on only after its row has been used. */
+    /** Returns either those of some sorted rows whose hash occurs again, or the others. */
+    private static Iterator<InternalRow> withTies(Iterator<InternalRow> sorted, boolean areTied) {
+        PeekingIterator<InternalRow> ahead = new PeekingIterator<>(sorted);
+        return IteratorUtils.filteredIterator(
+                IteratorUtils.transformedIterator(ahead, InternalRow::copy), new Predicate<>() {
+                    private boolean tiesWithNext;
+
+                    @Override
+                    public boolean evaluate(InternalRow row) {
+                        boolean tiesWithLast = tiesWithNext;
+                        tiesWithNext = ahead.hasNext() && ahead.peek().getLong(HASH) == row.getLong(HASH);
+                        return (tiesWithLast || tiesWithNext) == areTied;
+                    }
+                });
+    }
+
+    /** Spark overwrites a row with the next one, so a side moves on only after its row has been used. */
     private static Iterator<InternalRow> merged(Iterator<InternalRow> one, Iterator<InternalRow> other) {
         return new Iterator<>() {
             private @Nullable InternalRow first;
@@ -74,10 +95,7 @@ public final class SpreadCopies {
 
             @Override
             public boolean hasNext() {
-                while (first == null && one.hasNext()) {
-                    InternalRow row = one.next();
-                    first = isFurtherCopy(row) ? null : row;
-                }
+                first = first == null && one.hasNext() ? one.next() : first;
                 second = second == null && other.hasNext() ? other.next() : second;
                 return first != null || second != null;
             }

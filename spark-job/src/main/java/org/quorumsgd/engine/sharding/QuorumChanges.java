@@ -11,6 +11,7 @@ import org.quorumsgd.compress.Change;
 import org.quorumsgd.compress.Compression;
 import org.quorumsgd.platform.disk.FileVector;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceArrays;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 
@@ -28,12 +29,18 @@ record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> ho
     static QuorumChanges between(
             ShardedVector before, ShardedVector now, int group, ShardTasks workers, Compression compression) {
         int tasks = workers.tasksFor(now.length());
-        List<ShardTasks.Done<int[]>> done = workers.run(
-                "changes of the quorum",
-                tasks,
-                task -> IntStream.range(0, Slices.count(now.length()))
-                        .filter(slice -> slice % tasks == task && leavePatch(before, now, group, slice, compression))
-                        .toArray());
+        List<ShardTasks.Done<int[]>> done = workers.run("changes of the quorum", tasks, task -> {
+            IntStream.Builder patched = IntStream.builder();
+            try (SliceArrays arrays = SliceArrays.open()) {
+                for (int slice = task; slice < Slices.count(now.length()); slice += tasks) {
+                    if (leavePatch(before, now, group, slice, compression)) {
+                        patched.add(slice);
+                    }
+                    arrays.reuse();
+                }
+            }
+            return patched.build().toArray();
+        });
         Map<Integer, SliceBlocks.Holder> holders = new HashMap<>();
         done.forEach(each -> IntStream.of(each.answer()).forEach(slice -> holders.put(slice, each.holder())));
         return new QuorumChanges(before.id(), group, holders, compression);
@@ -70,9 +77,11 @@ record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> ho
             return now.wanted(slice, SliceReaders.into(file, slice));
         }
         return new SliceFetching.Wanted(holder, new SliceId(group, slice), data -> {
-            float[] values = before.slice(slice);
+            float[] values = SpareArrays.FLOATS.take(Slices.length(now.length(), slice));
+            before.read(slice * Slices.LENGTH, FloatBuffer.wrap(values));
             new Change(SliceReaders.bytesOf(data)).applyTo(values, 0, values.length, compression);
             file.write(slice * Slices.LENGTH, FloatBuffer.wrap(values));
+            SpareArrays.FLOATS.giveBack(values);
         });
     }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.quorumsgd.platform.disk.FileVector;
 import org.quorumsgd.vector.Patch;
+import org.quorumsgd.vector.SliceArrays;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
@@ -27,22 +28,24 @@ record SlicePatches(ShardedVector base, int group, boolean[] patched) implements
     static boolean[] leave(int group, int agent, Vector base, Vector position) {
         int length = position.length();
         boolean[] patched = new boolean[Slices.count(length)];
-        for (int slice = 0; slice < patched.length; slice++) {
-            if (base instanceof FileVector before
-                    && position instanceof FileVector after
-                    && looksDense(before, after, slice)) {
-                continue;
-            }
-            Optional<Patch> patch =
-                    Patch.between(window(base, slice), window(position, slice), Slices.length(length, slice));
-            if (patch.isPresent()) {
-                SliceBlocks.write(
-                        ShardedVector.block(group, agent, length, slice),
-                        patch.get().bytes());
-                patched[slice] = true;
+        try (SliceArrays arrays = SliceArrays.open()) {
+            for (int slice = 0; slice < patched.length; slice++) {
+                SliceId block = ShardedVector.block(group, agent, length, slice);
+                Optional<Patch> patch = between(base, position, slice);
+                patch.ifPresent(found -> SliceBlocks.write(block, found.bytes()));
+                patched[slice] = patch.isPresent();
+                arrays.reuse();
             }
         }
         return patched;
+    }
+
+    private static Optional<Patch> between(Vector base, Vector position, int slice) {
+        return base instanceof FileVector before
+                        && position instanceof FileVector after
+                        && looksDense(before, after, slice)
+                ? Optional.empty()
+                : Patch.between(window(base, slice), window(position, slice), Slices.length(position.length(), slice));
     }
 
     private static Window window(Vector vector, int slice) {

@@ -51,6 +51,9 @@ public record LongRounds(
     /** Such rounds still have so many steps or an epoch, or up to {@link #SHORTEST} if exchanges are costly, unless the run would have fewer than a quarter of them. */
     private static final int SHORTEST_WITH_MOMENTUM = 5;
 
+    /** An exchange passes over whole tables, of which a short round uses few rows. */
+    private static final int FEWEST_ROUNDS_IF_SPARSE = 8;
+
     /** A single agent exchanges nothing, and its rounds only report on it. */
     private static final int FEWEST_ROUNDS_ALONE = 10;
 
@@ -213,10 +216,11 @@ public record LongRounds(
         longest = Math.max(longest, Math.min(SHORTEST_IF_COSTLY, worthwhile));
         if (algorithm.takesMomentum()) {
             double share = steps / ROUNDS_WITH_MOMENTUM;
-            double least = Math.max(
-                    Math.min(SHORTEST_WITH_MOMENTUM, ofEpoch),
-                    costs.isMostlySparse() ? worthwhile : Math.min(SHORTEST, worthwhile));
-            longest = Math.max(share, Math.min(least, 4 * share));
+            double least = Math.min(SHORTEST_WITH_MOMENTUM, ofEpoch);
+            double costly = costs.isMostlySparse()
+                    ? Math.min(Math.max(least, worthwhile), steps / FEWEST_ROUNDS_IF_SPARSE)
+                    : Math.min(Math.max(least, Math.min(SHORTEST, worthwhile)), 4 * share);
+            longest = Math.max(share, costly);
             period = costs.isMostlySparse() ? Math.max(period, Math.min(worthwhile, ofEpoch)) : period;
             isSteered = true;
         }

@@ -5,7 +5,7 @@ package org.quorumsgd.config;
  * core of a server, and of a GPU that is 200 times as fast.
  *
  * @param parameters the trained ones
- * @param sparse those of them in sparse embeddings, which cost a step nothing
+ * @param sparse those of them in sparse embeddings, whose number does not matter to a step
  * @param stepOperations the floating-point operations in the matrix products of a gradient; infinite if unknown, which lengthens no round
  */
 public record RoundCosts(long parameters, long sparse, double stepOperations, boolean usesGpu) {
@@ -21,6 +21,9 @@ public record RoundCosts(long parameters, long sparse, double stepOperations, bo
     private static final double EXCHANGE = 4e-8;
     private static final double FILTER = 6e-8;
 
+    /** Sorting the used rows and updating them one by one. */
+    private static final double SPARSE_STEP = 3e-3;
+
     /** What any fit spends outside of its rounds. */
     private static final double OTHER_SECONDS = 20;
 
@@ -35,7 +38,8 @@ public record RoundCosts(long parameters, long sparse, double stepOperations, bo
     /** Returns the steps that a round needs to be worth its exchange. */
     double worthwhilePeriod(double steps, int agents) {
         double step =
-                (stepOperations / OPERATIONS_PER_SECOND + STEP * (parameters - sparse)) / (usesGpu ? GPU_FACTOR : 1);
+                (stepOperations / OPERATIONS_PER_SECOND + STEP * (parameters - sparse)) / (usesGpu ? GPU_FACTOR : 1)
+                        + (sparse > 0 ? SPARSE_STEP : 0);
         double exchange = parameters * (EXCHANGE + FILTER / agents);
         return steps * exchange / (SHARE * (OTHER_SECONDS + steps * step));
     }

@@ -150,15 +150,15 @@ final class LongRoundsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 50", "40000000, 200"})
-    void aModelOfSparseEmbeddingsKeepsOnlyTwentyCostlyRounds(long sparse, int period) {
+    @CsvSource({"0, 4000, 80", "40000000, 4000, 8", "40000000, 100000, 28"})
+    void aModelOfSparseEmbeddingsHasEightRoundsUnlessItsStepsRepayMore(long sparse, int steps, int rounds) {
         RoundCosts costs = new RoundCosts(40_001_000, sparse, 1e6, false);
 
-        Configuration configuration = load(PYTHON + "algorithm = spectral")
+        Configuration configuration = load(PYTHON + "algorithm = spectral, epochs = 1")
                 .stated()
-                .forNetwork(new LongRounds(5 * 4000, false, true, false, costs, true), OptionalDouble.of(0.01));
+                .forNetwork(new LongRounds(100L * steps, false, true, false, costs, true), OptionalDouble.of(0.01));
 
-        assertThat(configuration.value(Keys.COUPLING_PERIOD)).isEqualTo(period);
+        assertThat(steps / configuration.value(Keys.COUPLING_PERIOD)).isEqualTo(rounds);
     }
 
     @Test

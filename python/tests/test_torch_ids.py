@@ -126,6 +126,18 @@ def test_rare_ids_and_those_of_held_out_rows_stay_unknown(spark):
     assert (len(known["user"]), known["item"].indices([1, 2]).tolist()) == (11, [1, 0])
 
 
+def test_an_unknown_id_is_predicted_as_an_average_one_without_a_padding_row(spark):
+    def model(sizes):
+        tables = nn.ModuleDict({name: nn.Embedding(size, 1, sparse=True) for name, size in sizes.items()})
+        tables.user.weight.data[0] = 5  # as chance might have it
+        return tables
+
+    fitted = estimator(model=model).fit(ratings(spark, range(200)))
+    errors = fitted.transform(ratings(spark, range(1000, 1200))).selectExpr("avg(prediction - y)")
+
+    assert abs(errors.first()[0]) < 0.2
+
+
 def test_the_second_night_keeps_old_rows_and_adds_new_ones(spark, first):
     tonight = ratings(spark, range(30, 50), 1200)
 

@@ -28,6 +28,7 @@ _PARTS = ("model", "loss", "predict", "optimizer", "scheduler", "metrics", "prep
 _OPTIONS = ("scheduler_interval", "micro_batch_size")
 # What PythonArguments.java saves in place of a secret.
 _MASK = "*********"
+_AVERAGED_ROWS = 1024
 
 
 @dataclass(frozen=True)
@@ -86,11 +87,22 @@ class Definition:
                 raise RejectedError(
                     f"parameter {name}", "not initialised", "a shape; call a lazy module once where you build it"
                 )
+        if form:
+            _centre_unknown_rows(module, form["sizes"].values())
         later: dict[str, Any] = {name: parts.get(name) for name in (*_PARTS[4:], *_OPTIONS)}
         later["adapter"], later["form"] = adapter, form
         if later["micro_batch_size"]:
             later["micro_batch_size"] = groups_for(later["micro_batch_size"], form)
         return Definition(module, parts["loss"], parts.get("predict"), parts.get("optimizer"), seed, **later)
+
+
+@torch.no_grad()
+def _centre_unknown_rows(module: nn.Module, sizes: Collection[int]) -> None:
+    """Training may never use the row of unknown ids. A random one would shift all their predictions alike."""
+    for part in module.modules():
+        is_table = isinstance(part, nn.Embedding | nn.EmbeddingBag) and part.num_embeddings in sizes
+        if is_table and part.weight.requires_grad and part.padding_idx != 0:
+            part.weight[0] = part.weight[:_AVERAGED_ROWS].double().mean(0)
 
 
 def _parts(reference: str, content: bytes, arguments: list[str], seed: Callable[[], None], run: Run | None) -> Any:

@@ -104,13 +104,21 @@ def test_a_failed_minibatch_of_groups_is_named_by_its_ids(spark):
         estimator(fail, id_column="name").fit(series(spark).selectExpr("*", "concat(series, '/', day) AS name"))
 
 
-def test_one_hash_holds_after_a_lost_worker(spark, fitted, tmp_path):
+def test_one_hash_holds_after_a_lost_worker_and_after_a_resume(spark, fitted, tmp_path):
+    def fail(rows):
+        assert rows.step != 22
+
+    kept = {"output_dir": str(tmp_path), "resume": "night", "checkpoint_every_rounds": 2}
     with pytest.warns(QuorumWarning, match="A new worker has repeated"):
         again = estimator(
             troubled.once(tmp_path, 22, troubled.die), placement="sharded", checkpoint_every_rounds=2
         ).fit(series(spark).coalesce(1))
+    with pytest.raises(TrainingError, match="AssertionError"):
+        estimator(fail, **kept).fit(series(spark))
+    resumed = estimator(**kept).fit(series(spark))
 
-    assert troubled.sha256(again) == troubled.sha256(fitted)
+    assert troubled.sha256(again) == troubled.sha256(resumed) == troubled.sha256(fitted)
+    assert b'"after_round"' in resumed.run_file("manifest.json")
 
 
 def test_prepare_and_micro_batches_keep_groups_and_a_predict_of_single_rows_needs_none(spark):
@@ -129,6 +137,19 @@ def test_prepare_and_micro_batches_keep_groups_and_a_predict_of_single_rows_need
     estimator(in_loss, **keys).fit(series(spark))
 
     assert single.transform(spark.sql("SELECT float(2) AS x")).first().prediction == 6
+
+
+def test_a_random_predict_needs_no_groups_and_one_that_compares_rows_does(spark):
+    def noisy(module, rows):
+        return rows["x"] + torch.rand(rows.size)
+
+    def share_of_series(module, rows):
+        return torch.tensor([1 / list(rows["series"]).count(each) for each in rows["series"]])
+
+    random, comparing = (estimator(predict=each, epochs=1).fit(series(spark)) for each in (noisy, share_of_series))
+
+    assert 2 <= random.transform(spark.sql("SELECT float(2) AS x")).first().prediction < 3
+    assert comparing.transform(series(spark)).where("abs(prediction * length - 1) > 1e-6").isEmpty()
 
 
 def entities(**keys):

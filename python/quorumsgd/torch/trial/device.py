@@ -25,13 +25,13 @@ def run(trial: Trial[T], build: Callable[[], Definition], device: torch.device, 
     """Returns what `trial` does for the model of `build`."""
     if device.type != "cuda":
         return trial(build)
-    at_once, size = batch_size, None
+    at_once, size, group_rows = batch_size, None, 1.0
     ballast: list[torch.Tensor] = []
 
     def attempt() -> Definition:
-        nonlocal at_once
+        nonlocal at_once, group_rows
         definition = build() if size is None else replace(build(), micro_batch_size=size)
-        at_once = definition.at_once(batch_size)
+        at_once, group_rows = definition.at_once(batch_size), definition.form["groupRows"] if definition.form else 1
         if size is not None and not ballast:  # The advice leaves room for what an agent holds beyond the trial.
             trained = sum(each.numel() for each in definition.module.parameters() if each.requires_grad)
             ballast.append(torch.empty(_FURTHER_VECTORS * trained, device=device))
@@ -50,6 +50,7 @@ def run(trial: Trial[T], build: Callable[[], Definition], device: torch.device, 
             expected = f"one whose step on a single row fits into {_gpu(device)}; freeze parameters, or train adapters"
             raise RejectedError("model", "it runs out of memory", expected)
     if size is not None:
+        refused, size = round(refused * group_rows), round(size * group_rows)
         raise RejectedError("micro_batch_size", refused, f"{size}, so that a step fits into {_gpu(device)}")
     findings["deviceMemory"], findings["nondeterministic"] = _memory(device), determinism.operator
     findings["reproducible"] |= determinism.operator is not None  # Its gradients differ in any case.

@@ -14,6 +14,7 @@ from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.position import Position
 from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch.rows import Rows
 
 
 def describe_predictions(
@@ -61,27 +62,33 @@ def describe_predictions(
 
 
 def _needs_groups(network: Network, batch: pa.RecordBatch) -> bool:
-    """Returns whether `predict` fails on single rows, or gives them other results than in their groups."""
-    some = list(range(len(groups.flat(batch))))[::-3]
+    """Returns whether `predict` asks for the groups, or gives some rows other results once their neighbours are gone.
+
+    Those rows keep their places in a minibatch of the same size, and so their random draws and their rounding.
+    """
+    flat = groups.flat(batch)
+    kept = list(range(len(flat)))[::-3]
+    apart = network.rows(flat.take([row if (kept[0] - row) % 3 == 0 else kept[0] for row in range(len(flat))]))
     try:
-        whole, apart = (
-            pa.Table.from_batches(predictions.of(network, [each], None))
-            for each in (batch, groups.flat(batch).take(some))
-        )
-        return not batching.agree(whole.take(some), apart)
+        results = [
+            pa.Table.from_batches([_predicted(network, rows)]).take(kept) for rows in (network.rows(batch), apart)
+        ]
+        return groups.COLUMN in apart._sought or not batching.agree(*results)
     except Exception:
         return True
 
 
 def _predicts_alike(network: Network, *batches: pa.RecordBatch) -> bool:
-    results = []
     try:
-        for batch in batches:
-            seed_all(0, network.device)
-            results.append(predictions.to_arrow(network.columns(rows := network.rows(batch)), rows.size, None))
+        one, other = (_predicted(network, network.rows(batch)) for batch in batches)
     except Exception:
         return False
-    return bool(results[0].equals(results[1]))
+    return bool(one.equals(other))
+
+
+def _predicted(network: Network, rows: Rows) -> pa.RecordBatch:
+    seed_all(0, network.device)
+    return predictions.to_arrow(network.columns(rows), rows.size, None)
 
 
 class _Targets(TorchFunctionMode):

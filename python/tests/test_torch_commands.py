@@ -192,6 +192,29 @@ def test_score_reads_a_csv_file_in_the_types_of_training_and_keeps_its_texts(tmp
     assert "Invalid data: all 30 rows have the same prediction" in output
 
 
+def test_ids_and_groups_of_a_csv_file_are_trained_on_and_scored(tmp_path):
+    (tmp_path / "ranks.py").write_text(
+        "import torch\n"
+        "def predict(model, rows):\n"
+        "    return torch.cat([each.softmax(0) for each in model(rows['item'])[:, 0].split(rows.group_sizes)])\n"
+        "def loss(model, rows): return -(rows['click'] * predict(model, rows).log()).mean()\n"
+        "def parts(): return dict(model=lambda sizes: torch.nn.Embedding(sizes['item'], 1, sparse=True), loss=loss,\n"
+        "    predict=predict, optimizer=lambda model: torch.optim.Adagrad(model.parameters(), 1.1))\n"
+    )
+    rows = [(query, item, int(item == 7)) for item in (7, 8, 9) for query in range(200)]
+    pd.DataFrame(rows, columns=["query", "item", "click"]).to_csv(tmp_path / "t.csv", index=False)
+    (tmp_path / "t.conf").write_text(
+        'model.python = "ranks.py:parts", agents = 2, batch-size = 12, epochs = 2\n'
+        "data { path = t.csv, vocabularies = [item], group-column = query }"
+    )
+    (tmp_path / "new.csv").write_text("query,item\n1,8\n2,9\n1,7\n")
+
+    quorum(tmp_path, "train", "t.conf", "--run-id=r", "then", "score", "runs/r", "--data=new.csv", "--to=out.csv")
+
+    scored = pd.concat(map(pd.read_csv, tmp_path.glob("out.csv/*.csv"))).sort_values("item")
+    assert scored.prediction.tolist() == pytest.approx([1, 0, 1], abs=0.02)
+
+
 def test_a_broken_export_leaves_the_scores_of_a_python_model(tmp_path):
     (tmp_path / "line.py").write_text(
         "from torch import nn\n"

@@ -45,6 +45,19 @@ def functions():
     return {"model": lambda: torch.nn.Linear(1, 1), "predict": predict, "loss": loss}
 
 
+def recommender():
+    import torch
+
+    def predict(model, rows):
+        return model(rows["user"])[:, 0]
+
+    def loss(model, rows):
+        return (predict(model, rows) - rows["label"]).square().mean()
+
+    parts = {"model": lambda sizes: torch.nn.Embedding(sizes["user"], 1), "predict": predict, "loss": loss}
+    return parts | {"vocabularies": ["user"]}
+
+
 def lightning_module():
     import lightning
     import torch
@@ -73,6 +86,7 @@ def runs(spark, tmp_path_factory):
     tuned = from_transformers(task.model(home / "base"), task.processor(), args=training_arguments(home, max_steps=2))
     fits = {"functions": (functions(), LINE), "lightning": (lightning_module(), LINE)}
     fits["transformers"] = tuned, pd.DataFrame(task.columns)
+    fits["ids"] = recommender(), LINE.assign(user=[f"u{row % 4}" for row in range(40)])
     for name, (parts, rows) in fits.items():
         keys = {"agents": 1, "batch_size": 8, "rounds": 1, "progress": False, "output_dir": str(home), "resume": name}
         QuorumTorch(**parts, **keys).fit(spark.createDataFrame(rows))
@@ -95,7 +109,7 @@ def test_every_kind_of_model_predicts_with_the_code_that_it_carries(runs):
 
 
 def test_the_requirements_name_what_the_functions_import(runs):
-    of_functions, of_lightning, of_transformers = (
+    of_functions, of_lightning, of_transformers, _ = (
         {line.partition("==")[0] for line in Path(run, "requirements.txt").read_text().split()} for run in runs
     )
 

@@ -1,6 +1,5 @@
 """Lets the user's optimiser and scheduler take an agent's steps, and turns their state into one vector and back."""
 
-import inspect
 import json
 import math
 import warnings
@@ -16,6 +15,7 @@ from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 from torch.optim.optimizer import _global_optimizer_post_hooks, _global_optimizer_pre_hooks
 
 from quorumsgd.torch import migration, plateau, sparse
+from quorumsgd.torch.adapters.base import required_arguments
 from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.epochs import epoch_of
 from quorumsgd.torch.files import VectorFile
@@ -167,8 +167,7 @@ class Stepper:
         self._scheduler: Schedulers | None = None
         self.plateau: dict[str, Any] | None = None
         if definition.scheduler:
-            required = [p for p in inspect.signature(definition.scheduler).parameters.values() if p.default is p.empty]
-            length = [self._periods] if len(required) > 1 else []
+            length = [self._periods] if required_arguments(definition.scheduler) > 1 else []
             given = definition.scheduler(self._optimizer, *length)
             if isinstance(given, ReduceLROnPlateau):  # Its reductions arrive in the rates of the steps.
                 self.plateau = plateau.describe(given, self._rates)

@@ -8,6 +8,7 @@ import troubled
 from torch import nn
 
 from quorumsgd import InvalidInputError, QuorumTorch, QuorumWarning, TrainingError
+from quorumsgd.torch.adapters.base import Adapter
 from quorumsgd.torch.serving import Model
 
 
@@ -130,7 +131,13 @@ def test_prepare_and_micro_batches_keep_groups_and_a_predict_of_single_rows_need
     def in_loss(rows):
         assert not rows.training or len(rows.group_sizes) <= 2
 
-    keys = {"prepare": prepare, "micro_batch_size": 10, "vocabularies": ["series"], "epochs": 1}
+    keys = {
+        "prepare": prepare,
+        "micro_batch_size": 10,
+        "vocabularies": ["series"],
+        "entity_column": "series",
+        "epochs": 1,
+    }
     single = estimator(in_loss, predict=lambda module, rows: 3 * rows["x"], **keys | {"prepare": None}).fit(
         series(spark)
     )
@@ -146,10 +153,24 @@ def test_a_random_predict_needs_no_groups_and_one_that_compares_rows_does(spark)
     def share_of_series(module, rows):
         return torch.tensor([1 / list(rows["series"]).count(each) for each in rows["series"]])
 
-    random, comparing = (estimator(predict=each, epochs=1).fit(series(spark)) for each in (noisy, share_of_series))
+    def lagged(module, rows):
+        return rows["day"].roll(3).where(rows["day"] >= 3, rows["day"] - 3)
+
+    random, comparing, lagging = (
+        estimator(predict=each, epochs=1).fit(series(spark)) for each in (noisy, share_of_series, lagged)
+    )
 
     assert 2 <= random.transform(spark.sql("SELECT float(2) AS x")).first().prediction < 3
     assert comparing.transform(series(spark)).where("abs(prediction * length - 1) > 1e-6").isEmpty()
+    assert lagging.transform(series(spark)).where("prediction != day - 3").isEmpty()
+
+
+def test_numbered_groups_are_not_held_out_unless_that_is_asked_for(spark):
+    with pytest.raises(InvalidInputError, match=r"^Invalid split: it holds out whole groups of series, whose ids"):
+        estimator(vocabularies=["series"]).fit(series(spark))
+
+    whole = estimator(vocabularies=["series"], validation_fraction=0, epochs=1).fit(series(spark))
+    assert len(whole.vocabularies()["series"]) == 61
 
 
 def entities(**keys):
@@ -168,6 +189,15 @@ def test_entities_that_the_model_reads_are_groups_if_a_minibatch_has_room(spark)
     assert together(entities(batch_size=20).fit(series(spark))) == 1
     with pytest.warns(QuorumWarning, match="Minibatches mix the entities of series"):
         assert together(entities(batch_size=4).fit(series(spark))) == 0
+
+
+def test_that_room_is_the_one_that_an_adapter_asks_for(spark):
+    class Small(Adapter):
+        def settings(self, module):
+            return {"values": {"batch-size": 4}, "steps": {}}
+
+    with pytest.warns(QuorumWarning, match="Minibatches mix the entities of series"):
+        entities(adapter=Small()).fit(series(spark))
 
 
 def test_a_group_that_is_too_large_is_named(spark):

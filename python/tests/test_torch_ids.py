@@ -122,11 +122,11 @@ def test_rare_ids_and_those_of_held_out_rows_stay_unknown(spark):
 
     known = estimator(agents=1, epochs=1, **keys).fit(rows).vocabularies()
 
-    assert sorted(known["user"].indices(range(10))) == list(range(1, 11))
+    assert sorted(known["user"].indices(torch.arange(10))) == list(range(1, 11))
     assert (len(known["user"]), known["item"].indices([1, 2]).tolist()) == (11, [1, 0])
 
 
-def test_an_unknown_id_is_predicted_as_an_average_one_without_a_padding_row(spark):
+def test_the_row_of_unknown_ids_begins_as_an_average_one(spark):
     def model(sizes):
         tables = nn.ModuleDict({name: nn.Embedding(size, 1, sparse=True) for name, size in sizes.items()})
         tables.user.weight.data[0] = 5  # as chance might have it
@@ -149,6 +149,17 @@ def test_the_second_night_keeps_old_rows_and_adds_new_ones(spark, first):
     assert len(second.vocabularies()["user"]) == 51
     torch.testing.assert_close(second.module().user.weight[indices], first.module().user.weight[indices])
     assert error(second, ratings(spark, range(50))) < 0.05
+
+
+def test_a_second_night_refuses_a_table_whose_rows_new_ids_would_shift(spark):
+    def model(sizes):
+        joined = nn.Embedding(sizes["user"] + sizes["item"], 1, sparse=True)
+        return nn.ModuleDict({"user": joined, "item": joined})
+
+    earlier = estimator(model=model, epochs=1).fit(ratings(spark, range(40)))
+
+    with pytest.raises(InvalidInputError, match=r"user\.weight has the rows of several, which new ids would shift"):
+        estimator(model=model, initial_model=earlier).fit(ratings(spark, range(41)))
 
 
 def test_a_warm_start_keeps_what_fits_and_names_the_rest(spark, first, saved):

@@ -101,7 +101,7 @@ def _centre_unknown_rows(module: nn.Module, sizes: Collection[int]) -> None:
     """Training may never use the row of unknown ids. A random one would shift all their predictions alike."""
     for part in module.modules():
         is_table = isinstance(part, nn.Embedding | nn.EmbeddingBag) and part.num_embeddings in sizes
-        if is_table and part.weight.requires_grad and part.padding_idx != 0:
+        if is_table and part.weight.requires_grad and part.weight[0].any():
             part.weight[0] = part.weight[:_AVERAGED_ROWS].double().mean(0)
 
 

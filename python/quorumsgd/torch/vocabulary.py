@@ -40,6 +40,7 @@ class Vocabulary:
 
 
 def _text(value: Any) -> str | None:
+    value = value.item() if hasattr(value, "item") else value  # of NumPy or PyTorch
     if value is None or not isinstance(value, float):
         return None if value is None else str(value)
     if np.isnan(value):

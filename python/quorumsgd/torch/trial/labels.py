@@ -3,6 +3,7 @@
 from contextlib import suppress
 from typing import Any
 
+import numpy as np
 import pyarrow as pa
 import torch
 from torch import Tensor
@@ -67,8 +68,11 @@ def _needs_groups(network: Network, batch: pa.RecordBatch) -> bool:
     Those rows keep their places in a minibatch of the same size, and so their random draws and their rounding.
     """
     flat = groups.flat(batch)
-    kept = list(range(len(flat)))[::-3]
-    apart = network.rows(flat.take([row if (kept[0] - row) % 3 == 0 else kept[0] for row in range(len(flat))]))
+    # A regular choice would keep the neighbours at some lags.
+    kept = np.random.default_rng(0).permutation(len(flat))[::3]
+    places = np.full(len(flat), kept[0])
+    places[kept] = kept
+    apart = network.rows(flat.take(places))
     try:
         results = [
             pa.Table.from_batches([_predicted(network, rows)]).take(kept) for rows in (network.rows(batch), apart)

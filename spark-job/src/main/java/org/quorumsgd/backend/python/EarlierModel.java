@@ -70,6 +70,12 @@ public record EarlierModel(SavedRun run, PythonModel model) {
             throw invalid("a run of this model; none of its tensors fits "
                     + layout.parameters().get(0).name() + " or another parameter");
         }
+        GrownTensor.between(model.layout().tensors(), layout.tensors()).forEach((name, tensor) -> {
+            if (tensor.joins(model.layout().rowForm().sizes(), layout.rowForm().sizes())) {
+                throw invalid("a model with one embedding for each vocabulary; " + name
+                        + " has the rows of several, which new ids would shift");
+            }
+        });
         try {
             if (Set.copyOf(model.layout().tensors()).equals(Set.copyOf(layout.tensors()))) {
                 return later.values(run);

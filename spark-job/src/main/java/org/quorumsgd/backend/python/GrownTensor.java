@@ -4,7 +4,9 @@ import java.nio.FloatBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.quorumsgd.run.Safetensors;
 
@@ -30,6 +32,24 @@ record GrownTensor(List<Integer> before, List<Integer> after) {
     /** Returns whether it has grown along another axis than the first. */
     boolean isWider() {
         return IntStream.range(1, after.size()).anyMatch(axis -> after.get(axis) > before.get(axis));
+    }
+
+    /** Returns whether its rows have grown as those of two or all vocabularies together, given their earlier and later sizes. */
+    boolean joins(Map<String, Integer> earlier, Map<String, Integer> later) {
+        Predicate<Set<String>> fits =
+                names -> before.get(0) == total(earlier, names) && after.get(0) == total(later, names);
+        Set<String> all = later.keySet();
+        return !before.isEmpty()
+                && before.get(0) < after.get(0)
+                && all.stream().noneMatch(name -> fits.test(Set.of(name)))
+                && (fits.test(all)
+                        || all.stream()
+                                .anyMatch(one -> all.stream()
+                                        .anyMatch(other -> !one.equals(other) && fits.test(Set.of(one, other)))));
+    }
+
+    private static int total(Map<String, Integer> sizes, Set<String> names) {
+        return names.stream().mapToInt(name -> sizes.getOrDefault(name, 0)).sum();
     }
 
     /**

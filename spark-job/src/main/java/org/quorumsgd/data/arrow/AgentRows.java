@@ -11,11 +11,13 @@ import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.data.reading.TaskErrors;
 import org.quorumsgd.data.split.SpreadCopies;
 import org.quorumsgd.platform.driver.Shipped;
 import org.quorumsgd.platform.io.HadoopFiles;
+import org.quorumsgd.run.SplitRule;
 
 /** The rows of a table as the agents get them: with their ids numbered, and in {@link Groups} if the run has any. */
 public final class AgentRows {
@@ -30,12 +32,14 @@ public final class AgentRows {
      * Reads the table once more for its ids, and twice for its groups. The entity column makes groups too if the model reads it, and a
      * minibatch has room for the largest one, and for two average ones.
      *
+     * @param batchSize the rows of a minibatch
      * @param earlier those of a warm start
      * @throws InvalidInputException if a group is too large, or a column does not suit its role
      */
-    public AgentRows(ArrowTable table, Configuration configuration, Vocabularies earlier) {
+    public AgentRows(ArrowTable table, Configuration configuration, int batchSize, Vocabularies earlier) {
         this.table = table;
         Map<String, String> numbered = ArrowColumns.numbered(configuration);
+        requireLearntGroups(table.split(), numbered, configuration);
         this.vocabularies = new Shipped<>(
                 VocabularyPass.run(table.rows, numbered, configuration.value(Keys.DATA_VOCABULARY_MIN_COUNT), earlier));
         RowForm single = new RowForm(numbered, vocabularies.model().sizes(), null, null, 1);
@@ -45,8 +49,8 @@ public final class AgentRows {
                 .filter(List.of(table.schema().fieldNames())::contains)
                 .filter(name -> stated.isPresent()
                         || Groups.canCompare(table.schema().apply(name).dataType()));
-        this.form =
-                group.flatMap(column -> grouped(single, column, configuration)).orElse(single);
+        this.form = group.flatMap(column -> grouped(single, column, configuration, batchSize))
+                .orElse(single);
         this.notes = group.filter(any -> form.group() == null).stream()
                 .map(column -> "Minibatches mix the entities of " + column + ", because they have too many rows for "
                         + Keys.BATCH_SIZE.name() + ". If the loss compares an entity's rows, state "
@@ -56,7 +60,22 @@ public final class AgentRows {
         this.counts = form.group() == null ? table.counts : rows.count();
     }
 
-    private Optional<RowForm> grouped(RowForm single, String column, Configuration configuration) {
+    /** Nothing tells whether a row's place in its group is a time, or whether groups may be divided. */
+    private static void requireLearntGroups(
+            SplitRule split, Map<String, String> numbered, Configuration configuration) {
+        if (split.by() == SplitBy.ENTITY
+                && !configuration.states(Keys.DATA_ENTITY_COLUMN)
+                && split.validationFraction() + split.testFraction() > 0
+                && numbered.containsKey(split.columns().get(0))) {
+            throw InvalidInputException.of("Invalid split: it holds out whole groups of "
+                    + split.columns().get(0)
+                    + ", whose ids the model would never learn (expected " + Keys.DATA_TIME_COLUMN.name() + " or "
+                    + Keys.DATA_SPLIT_COLUMN.name() + ", or " + Keys.DATA_ENTITY_COLUMN.name()
+                    + " to judge the model on unknown ids)");
+        }
+    }
+
+    private Optional<RowForm> grouped(RowForm single, String column, Configuration configuration, int batchSize) {
         boolean isStated = configuration.value(Keys.DATA_GROUP_COLUMN).isPresent();
         String order = configuration
                 .value(Keys.DATA_ORDER_COLUMN)
@@ -68,7 +87,7 @@ public final class AgentRows {
         if (isStated && !fits) {
             throw Groups.tooLarge(column, sizes.largest());
         }
-        return isStated || (fits && Math.max(2 * mean, sizes.mostRows()) <= configuration.value(Keys.BATCH_SIZE))
+        return isStated || (fits && Math.max(2 * mean, sizes.mostRows()) <= batchSize)
                 ? Optional.of(single.grouped(column, order, mean))
                 : Optional.empty();
     }

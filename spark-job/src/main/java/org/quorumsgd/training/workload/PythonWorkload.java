@@ -8,48 +8,30 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalDouble;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.backend.python.Delivery;
-import org.quorumsgd.backend.python.EarlierModel;
 import org.quorumsgd.backend.python.Interpreter;
 import org.quorumsgd.backend.python.Layout;
-import org.quorumsgd.backend.python.OptimiserTraits;
-import org.quorumsgd.backend.python.PythonCode;
 import org.quorumsgd.backend.python.PythonProblem;
 import org.quorumsgd.backend.python.Scheduler;
 import org.quorumsgd.backend.python.Trial;
 import org.quorumsgd.backend.saved.ModelWriter;
-import org.quorumsgd.backend.saved.RecordedTable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.Notice;
-import org.quorumsgd.config.Quirk;
-import org.quorumsgd.config.RoundCosts;
-import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.arrow.AgentRows;
-import org.quorumsgd.data.arrow.ArrowColumns;
 import org.quorumsgd.data.arrow.ArrowPartitions;
 import org.quorumsgd.data.arrow.ArrowTable;
 import org.quorumsgd.data.arrow.Vocabularies;
-import org.quorumsgd.data.reading.Precedent;
-import org.quorumsgd.data.table.select.TablePlan;
-import org.quorumsgd.engine.KryoRequirement;
-import org.quorumsgd.platform.io.HadoopFiles;
 import org.quorumsgd.platform.resources.GrantedMemory;
 import org.quorumsgd.platform.resources.SparkSettings;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.run.Manifest;
-import org.quorumsgd.run.Safetensors;
-import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.store.RunDirectory;
 
@@ -72,133 +54,11 @@ record PythonWorkload(
         boolean hasScaledRates,
         org.apache.hadoop.conf.Configuration hadoop)
         implements Workload {
-    private static final PerCommand<List<Object>, ArrowTable> TABLES = new PerCommand<>();
-    private static final PerCommand<List<Object>, AgentRows> ROWS = new PerCommand<>();
-    private static final PerCommand<List<Object>, Trial> TRIALS = new PerCommand<>();
-    private static final PerCommand<List<Object>, ArrowPartitions> PARTITIONS = new PerCommand<>();
-
     /** The vectors in a worker beside those of the trial: the old position, velocity and squares twice, and the quorum variable. */
     private static final int WORKER_VECTORS = 6;
 
-    /** The partitioning of more rows would hold up the report of a mistake in the model. */
-    private static final long MOST_BYTES_BESIDE_TRIAL = 128 << 20;
-
-    /** Counts the table's rows and tries the model, each once for all runs of a command. */
-    static PythonWorkload prepare(
-            Configuration given,
-            org.apache.hadoop.conf.Configuration hadoop,
-            Optional<RecordedTable> begun,
-            Optional<String> scratch) {
-        Optional<RecordedTable> recorded = begun.filter(RecordedTable::exist);
-        PythonCode code = PythonCode.read(given, hadoop);
-        Optional<EarlierRun> from = EarlierRun.of(given, hadoop);
-        Optional<EarlierModel> earlier = from.map(EarlierRun::run).map(EarlierModel::of);
-        Precedent precedent = recorded.map(RecordedTable::own)
-                .or(() -> from.map(EarlierRun::precedent))
-                .orElse(Precedent.NONE);
-        return TableSession.with(session -> {
-            List<Object> look = List.of(TablePlan.of(given), precedent);
-
-            JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
-            Interpreter interpreter = Interpreter.of(context.sc(), given).importing(code);
-            ArrowTable table = TABLES.get(hadoop, look, keys -> {
-                Trial.importAhead(context, given, interpreter);
-                return new ArrowTable(session, given, precedent);
-            });
-            Map<String, String> earlierSha256 =
-                    from.map(run -> run.sha256(given)).orElse(Map.of());
-            Optional<Integer> roomForEntities =
-                    given.value(Keys.DATA_ENTITY_COLUMN).map(any -> given.value(Keys.BATCH_SIZE));
-            AgentRows rows = ROWS.get(
-                    hadoop,
-                    List.of(table, earlierSha256, roomForEntities),
-                    keys -> new AgentRows(
-                            table,
-                            given,
-                            earlier.map(model -> model.vocabularies(
-                                            List.of(table.schema().fieldNames()), ArrowColumns.numbered(given)))
-                                    .orElse(Vocabularies.NONE)));
-            context.setJobDescription("quorum · trying the Python model");
-            Runnable meanwhile =
-                    () -> scratch.filter(any -> table.trainingRows() * table.rowBytes() <= MOST_BYTES_BESIDE_TRIAL)
-                            .ifPresent(place -> partitions(context, hadoop, rows, given.value(Keys.AGENTS), place));
-            Trial trial = TRIALS.get(
-                    hadoop,
-                    List.of(rows, Trial.keyOf(given)),
-                    keys -> Trial.run(
-                            context,
-                            given,
-                            interpreter,
-                            code,
-                            rows,
-                            WorkerNeeds.admission(given, granted(given)),
-                            meanwhile));
-            int batchSize = given.value(Keys.BATCH_SIZE);
-            long examples = rows.examplesPerEpoch(
-                    given.states(Keys.BATCH_SIZE) ? batchSize : trial.settings().value(Keys.BATCH_SIZE, batchSize));
-            Configuration configuration = given.stated()
-                    .forNetwork(
-                            new LongRounds(
-                                    examples,
-                                    trial.findings().layout().buffers().stream()
-                                            .anyMatch(buffer -> buffer.name().endsWith("running_var")),
-                                    trial.findings().traits().adaptive(),
-                                    suitsDelay(trial.findings()),
-                                    new RoundCosts(
-                                            trial.size().parameters(),
-                                            length(
-                                                    trial.findings().layout(),
-                                                    trial.findings().sparse()),
-                                            Objects.requireNonNullElse(
-                                                    trial.findings().stepOperations(), Double.POSITIVE_INFINITY),
-                                            !trial.findings().device().equals("cpu")),
-                                    trial.findings().traits().momentumGain() != null),
-                            trial.findings().optimiser() == null
-                                    ? OptionalDouble.empty()
-                                    : OptionalDouble.of(trial.findings().learningRate()),
-                            trial.settings());
-            TrialChecks.require(configuration, table, trial.findings());
-            RunLength length = RunLength.of(configuration, examples);
-            long steps = length.plannedSteps(configuration);
-            double epochSteps = 1 / length.epochs(1);
-            Scheduler scheduler = OwnOptimiser.isUsed(configuration)
-                    ? Scheduler.of(context, interpreter, configuration, trial, steps, epochSteps)
-                    : Scheduler.none(steps, epochSteps);
-            return new PythonWorkload(
-                    configuration,
-                    rows,
-                    interpreter,
-                    earlier.map(trial::startedFrom).orElse(trial),
-                    scheduler,
-                    OwnOptimiser.of(configuration, trial, scheduler, table.validationRows()),
-                    earlierSha256,
-                    recorded.map(files -> EarlierRun.Leaks.none(files.seenRows()))
-                            .or(() -> from.map(run -> run.leaks(table.fittedSplit(), SeenRows.UNKNOWN)))
-                            .orElse(EarlierRun.Leaks.none(SeenRows.UNKNOWN)),
-                    earlier.map(model -> model.warnings(trial.model().layout())).orElse(List.of()),
-                    precedent.quirks().contains(Quirk.SCALED_RATES),
-                    hadoop);
-        });
-    }
-
     private ArrowTable table() {
         return agentRows.table();
-    }
-
-    /** A delay costs more than 1 % with batch normalisation, with bounds, and in a model that is mostly embeddings. */
-    private static boolean suitsDelay(Trial.Findings findings) {
-        Layout layout = findings.layout();
-        return layout.dimension() >= LongRounds.LARGE
-                && length(layout, findings.embeddings()) < 0.75 * layout.dimension()
-                && layout.buffers().isEmpty()
-                && !findings.traits().projects();
-    }
-
-    private static long length(Layout layout, List<String> parameters) {
-        return layout.parameters().stream()
-                .filter(tensor -> parameters.contains(tensor.name()))
-                .mapToLong(Safetensors.Tensor::length)
-                .sum();
     }
 
     /** Another PyTorch may round differently. */
@@ -253,46 +113,9 @@ record PythonWorkload(
                 table().fittedSplit().time()));
     }
 
-    /**
-     * SGD's mean is not diluted, and a stretched move could leave the optimiser's bounds. The agents of EASGD do not begin near the quorum variable.
-     * A sparse embedding counts in any case, because a filter would go on moving rows that no agent uses.
-     */
     @Override
     public Merging merging() {
-        OptimiserTraits traits = trial.findings().traits();
-        boolean dilutes = OwnOptimiser.isUsed(configuration)
-                ? traits.adaptive() && !traits.projects()
-                : configuration.value(Keys.OPTIMISER_NAME).isAdam();
-        Layout layout = trial.findings().layout();
-        return configuration.value(Keys.AGENTS) == 1
-                ? Merging.MEAN
-                : new Merging(
-                        spans(
-                                layout.parameters(),
-                                name -> (dilutes || trial.findings().sparse().contains(name))
-                                        && (!configuration.steersGain() || configuration.pullsAllTheWay())
-                                        && trial.findings().embeddings().contains(name)),
-                        Stream.concat(
-                                        spans(
-                                                layout.buffers(),
-                                                name -> !name.endsWith("running_mean") && !name.endsWith("running_var"))
-                                                .stream(),
-                                        Stream.of(
-                                                new Merging.Span(layout.remaindersBegin(), layout.statisticsLength())))
-                                .toList());
-    }
-
-    private static List<Merging.Span> spans(List<Safetensors.Tensor> tensors, Predicate<String> isWanted) {
-        List<Merging.Span> spans = new ArrayList<>();
-        int begin = 0;
-        for (Safetensors.Tensor tensor : tensors) {
-            int end = begin + Math.toIntExact(tensor.length());
-            if (isWanted.test(tensor.name())) {
-                spans.add(new Merging.Span(begin, end));
-            }
-            begin = end;
-        }
-        return spans;
+        return PythonMerging.of(configuration, trial.findings());
     }
 
     @Override
@@ -396,7 +219,7 @@ record PythonWorkload(
                 table().rowBytes());
     }
 
-    private static GrantedMemory granted(Configuration configuration) {
+    static GrantedMemory granted(Configuration configuration) {
         return GrantedMemory.of(
                 SparkSettings.current(), (double) Runtime.getRuntime().maxMemory(), configuration.value(Keys.AGENTS));
     }
@@ -440,25 +263,10 @@ record PythonWorkload(
                 .complete(context, directory, validation);
     }
 
-    /** Runs that have their scratch directory in common share the rows in it. */
-    private static ArrowPartitions partitions(
-            JavaSparkContext context,
-            org.apache.hadoop.conf.Configuration hadoop,
-            AgentRows rows,
-            int agents,
-            String scratch) {
-        KryoRequirement.check(context, "");
-        context.setJobDescription("quorum · partitioning the table's rows among agents");
-        SparkSession session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
-        return PARTITIONS.get(
-                hadoop,
-                List.of(rows, agents, scratch),
-                keys -> rows.partition(session, agents, HadoopFiles.of(context.hadoopConfiguration()), scratch));
-    }
-
     @Override
     public LoadedWorkload load(JavaSparkContext context, String scratch) {
-        ArrowPartitions rows = partitions(context, hadoop, agentRows, configuration.value(Keys.AGENTS), scratch);
+        ArrowPartitions rows =
+                PythonPreparation.partitions(context, hadoop, agentRows, configuration.value(Keys.AGENTS), scratch);
         Map<String, byte[]> decisions = LoadedWorkload.decisions(table().split(), leaks.seen(), table().reading());
         Map<String, ModelWriter> files = LoadedWorkload.writers(decisions);
         if (!agentRows.form().sizes().isEmpty()) {

@@ -48,7 +48,7 @@ public interface Workload {
         Configuration configuration = given.withRuleLoaded();
         if (configuration.value(Keys.PROBLEM) == ProblemName.IMAGES
                 && configuration.value(Keys.MODEL_PYTHON).isPresent()) {
-            return PythonWorkload.prepare(configuration, hadoop, recorded, scratch);
+            return PythonPreparation.prepare(configuration, hadoop, recorded, scratch);
         }
         return switch (configuration.value(Keys.PROBLEM)) {
             case IMAGES -> {

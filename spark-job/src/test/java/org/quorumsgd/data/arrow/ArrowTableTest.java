@@ -66,7 +66,7 @@ final class ArrowTableTest {
                 Sources.configuration(file, "data { validation-fraction = 0, test-fraction = 0 }");
         ArrowTable table = new ArrowTable(session, configuration, Precedent.NONE);
         return ArrowInput.rows(
-                new AgentRows(table, configuration, Vocabularies.NONE).largest(),
+                new AgentRows(table, configuration, 32, Vocabularies.NONE).largest(),
                 UnsafeProjection.create(table.schema()));
     }
 }

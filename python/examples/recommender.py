@@ -30,8 +30,8 @@ def loss(model, rows):
 trained = QuorumTorch(
     model=Factors, loss=loss, predict=lambda model, rows: model(rows["userId"], rows["movieId"])[0],
     optimizer=lambda model: torch.optim.Adam(model.parameters(), 5e-3),
-    vocabularies=["userId", "movieId"], agents=2, batch_size=512, epochs=float(sys.argv[2]) if len(sys.argv) > 2 else 30,
-    selection_keep="best", selection_patience=3,
+    agents=2, batch_size=512, epochs=float(sys.argv[2]) if len(sys.argv) > 2 else 30,
+    vocabularies=["userId", "movieId"], selection_keep="best", selection_patience=3,
 ).fit(train)
 errors = "sqrt(avg(pow(prediction - rating, 2))) AS rmse", f"sqrt(avg(pow({mean} - rating, 2))) AS rmse_of_mean"
 trained.transform(test).selectExpr(*errors).show()

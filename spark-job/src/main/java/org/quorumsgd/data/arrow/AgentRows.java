@@ -29,7 +29,7 @@ public final class AgentRows {
     private final RowCounts counts;
 
     /**
-     * Reads the table once more for its ids, and twice for its groups. The entity column makes groups too if the model reads it, and a
+     * Reads the table twice more for its groups. The entity column makes groups too if the model reads it, and a
      * minibatch has room for the largest one, and for two average ones.
      *
      * @param batchSize the rows of a minibatch
@@ -40,8 +40,7 @@ public final class AgentRows {
         this.table = table;
         Map<String, String> numbered = ArrowColumns.numbered(configuration);
         requireLearntGroups(table.split(), numbered, configuration);
-        this.vocabularies = new Shipped<>(
-                VocabularyPass.run(table.rows, numbered, configuration.value(Keys.DATA_VOCABULARY_MIN_COUNT), earlier));
+        this.vocabularies = new Shipped<>(table.census.vocabularies(earlier));
         RowForm single = new RowForm(numbered, vocabularies.model().sizes(), null, null, 1);
         Optional<String> stated = configuration.value(Keys.DATA_GROUP_COLUMN);
         Optional<String> group = stated.or(() -> configuration.value(Keys.DATA_ENTITY_COLUMN))
@@ -57,7 +56,7 @@ public final class AgentRows {
                         + Keys.DATA_GROUP_COLUMN.name())
                 .toList();
         this.rows = formed(table.rows);
-        this.counts = form.group() == null ? table.counts : rows.count();
+        this.counts = form.group() == null ? table.census.counts : new Census(rows, Map.of(), 1).counts;
     }
 
     /** Nothing tells whether a row's place in its group is a time, or whether groups may be divided. */

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -30,7 +31,7 @@ public final class ArrowTable {
     private final TableSplit split;
 
     final KeyedRows rows;
-    final RowCounts counts;
+    final Census census;
 
     /**
      * Reads the table that a configuration names once, unless many of its rows are copies.
@@ -46,10 +47,12 @@ public final class ArrowTable {
         this.id = configuration.value(Keys.DATA_ID_COLUMN);
         TableSplit presumed = fitter.presumed(names, names::equals);
         KeyedRows first = KeyedRows.of(table, test, names, id, presumed);
-        RowCounts counted = first.count();
-        this.split = counted.positions.showsDistinctRows() ? presumed : fitter.confirmed(presumed);
+        Function<KeyedRows, Census> count = keyed -> new Census(
+                keyed, ArrowColumns.numbered(configuration), configuration.value(Keys.DATA_VOCABULARY_MIN_COUNT));
+        Census counted = count.apply(first);
+        this.split = counted.counts.positions.showsDistinctRows() ? presumed : fitter.confirmed(presumed);
         this.rows = split.equals(presumed) ? first : KeyedRows.of(table, test, names, id, split);
-        this.counts = split.equals(presumed) ? counted : rows.count();
+        this.census = split.equals(presumed) ? counted : count.apply(rows);
         if (trainingRows() == 0) {
             throw InvalidInputException.of("Invalid number of training rows: 0 (expected at least 1)");
         }
@@ -61,34 +64,34 @@ public final class ArrowTable {
 
     /** Returns the lengths of each column's arrays by depth, with -1 where they differ. */
     public Map<String, List<Integer>> shapes() {
-        return counts.shapes.byName();
+        return census.counts.shapes.byName();
     }
 
     public long trainingRows() {
-        return counts.rows[KeyedRows.TRAINING];
+        return census.counts.rows[KeyedRows.TRAINING];
     }
 
     public long validationRows() {
-        return counts.rows[KeyedRows.VALIDATION];
+        return census.counts.rows[KeyedRows.VALIDATION];
     }
 
     public long testRows() {
-        return counts.rows[KeyedRows.TEST];
+        return census.counts.rows[KeyedRows.TEST];
     }
 
     /** Returns a sum over all rows that changes with any of their values or splits, but not with their order. */
     public long checksum() {
-        return counts.checksum;
+        return census.counts.checksum;
     }
 
     /** Returns a hash of the rows and their splits, which does not depend on how they are dealt. */
     public String sha256() {
-        return QuorumHash.sha256(counts.checksum);
+        return QuorumHash.sha256(census.counts.checksum);
     }
 
     /** Estimates the bytes that a row takes in an agent's files. */
     public long rowBytes() {
-        return counts.bytes / Arrays.stream(counts.rows).sum();
+        return census.counts.bytes / Arrays.stream(census.counts.rows).sum();
     }
 
     public TableReading reading() {

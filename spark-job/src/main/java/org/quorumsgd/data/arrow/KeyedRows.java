@@ -3,6 +3,7 @@ package org.quorumsgd.data.arrow;
 import java.io.Serializable;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.commons.collections4.IteratorUtils;
@@ -62,6 +63,7 @@ record KeyedRows(SparkSession session, StructType schema, JavaRDD<InternalRow> r
             .add("split", DataTypes.IntegerType)
             .add("values", DataTypes.BinaryType)
             .add("id", DataTypes.StringType);
+    private static final UTF8String NULL = UTF8String.fromString("null");
     private static final String SELECTED = "_quorum_values";
 
     /**
@@ -79,10 +81,7 @@ record KeyedRows(SparkSession session, StructType schema, JavaRDD<InternalRow> r
         Dataset<Row> assigned =
                 split.assigned(table, ArrowColumns.struct(table.schema(), names).as(SELECTED));
         Dataset<Row> rows = assigned.select(
-                functions.col(SELECTED),
-                functions.lower(functions.trim(TableSplit.part(assigned))),
-                text(table, id),
-                TableSplit.position(assigned));
+                functions.col(SELECTED), TableSplit.part(assigned), text(table, id), TableSplit.position(assigned));
         StructType schema = ((StructType) rows.schema().fields()[0].dataType()).asNullable();
         if (test.isPresent()) {
             checkIntegers(test.get(), schema);
@@ -129,12 +128,6 @@ record KeyedRows(SparkSession session, StructType schema, JavaRDD<InternalRow> r
         }));
     }
 
-    /** The counts hold rows, which may be large, so only their sum reaches the driver. */
-    RowCounts count() {
-        return TaskErrors.unwrapped(
-                () -> rdd().treeAggregate(new RowCounts(schema), RowCounts::add, RowCounts::plus, 2, true));
-    }
-
     private static Column text(Dataset<Row> table, Optional<String> column) {
         return column.flatMap(name -> TableReading.find(table.schema(), name))
                 .map(field -> ArrowColumns.named(field.name()))
@@ -179,6 +172,9 @@ record KeyedRows(SparkSession session, StructType schema, JavaRDD<InternalRow> r
     private record Keying(StructType schema, SplitRule rule) implements Serializable {
         Iterator<InternalRow> keyed(Iterator<InternalRow> rows) {
             return new Iterator<>() {
+                private UTF8String lastPart = UTF8String.EMPTY_UTF8;
+                private String said = "";
+
                 @Override
                 public boolean hasNext() {
                     return rows.hasNext();
@@ -190,8 +186,11 @@ record KeyedRows(SparkSession session, StructType schema, JavaRDD<InternalRow> r
                     byte[] values =
                             ((UnsafeRow) row).getStruct(0, schema.size()).copy().getBytes();
                     long hash = XXH64.hashUnsafeBytes(values, Platform.BYTE_ARRAY_OFFSET, values.length, 0);
-                    String said =
-                            row.isNullAt(1) ? "null" : row.getUTF8String(1).toString();
+                    UTF8String part = row.isNullAt(1) ? NULL : row.getUTF8String(1);
+                    if (!part.equals(lastPart)) {
+                        lastPart = part.copy();
+                        said = part.trim().toString().toLowerCase(Locale.ROOT);
+                    }
                     UTF8String id =
                             row.isNullAt(2) ? null : row.getUTF8String(2).clone();
                     Double position = row.isNullAt(3) ? null : row.getDouble(3);

@@ -26,7 +26,7 @@ final class RowCounts implements Serializable {
         this.shapes = new ArrayShapes(schema);
     }
 
-    RowCounts add(InternalRow keyed) {
+    void add(InternalRow keyed) {
         int split = keyed.getInt(KeyedRows.SPLIT);
         byte[] values = keyed.getBinary(KeyedRows.VALUES);
         rows[split]++;
@@ -39,7 +39,6 @@ final class RowCounts implements Serializable {
             offer(keyed.getLong(KeyedRows.HASH), values);
             largest.add(keyed.getLong(KeyedRows.HASH), values);
         }
-        return this;
     }
 
     RowCounts plus(RowCounts other) {

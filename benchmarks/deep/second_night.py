@@ -1,19 +1,28 @@
 """Compares a recommender's second night with a cold start and with a plain loop, on MovieLens' ratings.csv (GroupLens).
 
 The first night has the oldest 80 % of the ratings, and the second has all. Each fit takes the same number of epochs,
-and all are judged on the same tenth of the rows, which none is trained on.
+and all are judged on the same tenth of the rows, which none is trained on. With --faults, the three fits are
+repeated with a killed executor, and with a failure and a resume, and must end at the same weights.
 """
 
 import argparse
+import os
+import signal
+import tempfile
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
+import psutil
 import torch
 from pyspark.sql import DataFrame, SparkSession
 from torch import Tensor, nn
 
-from quorumsgd import QuorumTorch
+from quorumsgd import QuorumTorch, TrainingError
 
 IDS, BATCH, MEAN = ["userId", "movieId"], 256, 3.5
+TROUBLED_STEP = 100
 
 
 class Factors(nn.Module):
@@ -52,13 +61,43 @@ def plain_loop(ratings: DataFrame, known: dict[str, Any], options: argparse.Name
     return float(module.eval()({name: each[held] for name, each in rows.items()}).detach())
 
 
+def disturbed(action: Callable[[], None]) -> Callable[[nn.Module, Any], Any]:
+    def loss(module: nn.Module, rows: Any) -> Any:
+        if rows.step == TROUBLED_STEP:
+            action()
+        return module(rows)
+
+    return loss
+
+
+def hashes_after_faults(estimator: QuorumTorch, ratings: DataFrame, work: Path) -> list[str]:
+    def kill_executor() -> None:
+        with suppress(FileExistsError):
+            (work / "killed").touch(exist_ok=False)
+            os.kill(next(each.pid for each in psutil.Process().parents() if each.name() == "java"), signal.SIGKILL)
+
+    def fail() -> None:
+        raise ValueError("on purpose")
+
+    estimator = estimator.copy().setParams(output_dir=str(work), checkpoint_every_rounds=5)
+    restarted = estimator.copy().setParams(loss=disturbed(kill_executor)).fit(ratings)
+    with suppress(TrainingError):
+        estimator.copy().setParams(loss=disturbed(fail), resume="night").fit(ratings)
+    resumed = estimator.setParams(resume="night").fit(ratings)
+    assert (work / "killed").exists()
+    assert b"after_round" in resumed.run_file("manifest.json")
+    return [each.summary["quorum_sha256"] for each in (restarted, resumed)]
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("ratings")
     parser.add_argument("--agents", type=int, default=2)
     parser.add_argument("--epochs", type=int, default=2)
+    parser.add_argument("--faults", action="store_true")
     options = parser.parse_args()
-    spark = SparkSession.builder.master("local[2]").config("spark.ui.showConsoleProgress", "false").getOrCreate()
+    master = "local-cluster[2,1,1024]" if options.faults else "local[2]"
+    spark = SparkSession.builder.master(master).config("spark.ui.showConsoleProgress", "false").getOrCreate()
     ratings = spark.read.csv(options.ratings, header=True, inferSchema=True)
     ratings = ratings.selectExpr("*", "pmod(hash(userId, movieId), 10) = 0 AS held")
     (midnight,) = ratings.approxQuantile("timestamp", [0.8], 0)
@@ -72,8 +111,19 @@ def main() -> None:
         batch_size=BATCH,
         epochs=options.epochs,
     )
-    first, cold = estimator.fit(ratings.where(f"timestamp <= {midnight}")), estimator.fit(ratings)
-    second = estimator.setParams(initial_model=first).fit(ratings)
+
+    def fit(rows: DataFrame) -> Any:
+        fitted = estimator.fit(rows)
+        if options.faults:
+            with tempfile.TemporaryDirectory() as work:
+                hashes = [fitted.summary["quorum_sha256"], *hashes_after_faults(estimator, rows, Path(work))]
+            print("undisturbed, restarted and resumed:", *(each[:12] for each in hashes))
+            assert len(set(hashes)) == 1
+        return fitted
+
+    first, cold = fit(ratings.where(f"timestamp <= {midnight}")), fit(ratings)
+    estimator.setParams(initial_model=first)
+    second = fit(ratings)
     print(f"second night: mean squared error {second.metrics['validation_loss']:.4f}")
     print(f"cold start: {cold.metrics['validation_loss']:.4f}")
     print(f"plain loop from a cold start: {plain_loop(ratings, cold.vocabularies(), options):.4f}")

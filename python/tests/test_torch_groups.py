@@ -122,6 +122,7 @@ def test_one_hash_holds_after_a_lost_worker_and_after_a_resume(spark, fitted, tm
     assert b'"after_round"' in resumed.run_file("manifest.json")
 
 
+@pytest.mark.oldest
 def test_prepare_and_micro_batches_keep_groups_and_a_predict_of_single_rows_needs_none(spark):
     def prepare(rows):
         if "day" in rows:
@@ -201,7 +202,7 @@ def test_that_room_is_the_one_that_an_adapter_asks_for(spark):
 
 
 def test_a_group_that_is_too_large_is_named(spark):
-    rows = spark.range(100).selectExpr("IF(id < 90, 'big', id) AS series", "id AS day", "repeat('x', 100000) AS text")
+    rows = spark.range(100).selectExpr("IF(id < 90, 'big', 'few') series", "id AS day", "repeat('x', 100000) AS text")
 
     with pytest.raises(InvalidInputError, match=r"^Invalid group: the rows with series = big take more than 8 MiB"):
         estimator().fit(rows)

@@ -19,7 +19,11 @@ def sizes(batch: pa.RecordBatch) -> list[int]:
 
 def flat(batch: pa.RecordBatch) -> pa.RecordBatch:
     """Returns the rows of all groups, or a batch without groups as it is."""
-    return pa.RecordBatch.from_struct_array(batch.column(0).flatten()) if are_in(batch) else batch
+    if not are_in(batch):
+        return batch
+    rows = batch.column(0).flatten()
+    # pyarrow 16's from_struct_array ignores the end of a slice.
+    return pa.RecordBatch.from_arrays(rows.flatten(), schema=pa.schema(rows.type))
 
 
 def nested(rows: pa.RecordBatch, lengths: Sequence[int]) -> pa.RecordBatch:

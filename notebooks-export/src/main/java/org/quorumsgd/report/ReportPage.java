@@ -1,5 +1,7 @@
 package org.quorumsgd.report;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorumsgd.report.page.PageFile;
 
 /** The HTML around a report's data: scripts and styles inside, and a policy that lets nothing be loaded from anywhere. */
@@ -59,7 +61,15 @@ final class ReportPage {
                 PageJson.text(data),
                 PageFile.CHART_LICENSE.text(),
                 PageFile.CHART_SCRIPT.text(),
-                PageFile.SCRIPT.text() + PageFile.MODEL_SCRIPT.text(),
+                Stream.of(
+                                PageFile.SCRIPT,
+                                PageFile.CHARTS_SCRIPT,
+                                PageFile.STRIP_SCRIPT,
+                                PageFile.RUN_SCRIPT,
+                                PageFile.RUNS_SCRIPT,
+                                PageFile.MODEL_SCRIPT)
+                        .map(PageFile::text)
+                        .collect(Collectors.joining()),
                 PageFile.SWEEP_SCRIPT.text()
                         + PageFile.BATCH_SCRIPT.text()
                         + Html.resource(ReportPage.class, "report.js"),

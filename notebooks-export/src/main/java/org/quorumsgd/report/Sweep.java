@@ -56,12 +56,18 @@ public record Sweep(RankingMetric metric, List<Axis> axes, List<Point> points) {
     /**
      * One configuration over its seeds.
      *
+     * @param group see {@link ComparedRun#group}
      * @param result the finite values of the metric
      * @param diverged the share of the runs that have ended
      * @param stability theory predicts a divergence from 1 on; NaN if it says nothing
      */
     public record Point(
-            Map<String, String> parameters, Sample result, Sample spread, double diverged, double stability) {
+            String group,
+            Map<String, String> parameters,
+            Sample result,
+            Sample spread,
+            double diverged,
+            double stability) {
         public String value(String parameter) {
             return parameters.getOrDefault(parameter, UNSTATED);
         }
@@ -117,6 +123,7 @@ public record Sweep(RankingMetric metric, List<Axis> axes, List<Point> points) {
 
     private static List<Point> points(
             Map<String, String> parameters, SeedGroup group, RankingMetric metric, StabilityRatios ratios) {
+        String label = group.runs().get(0).group();
         List<RunResult> ended = group.runs().stream()
                 .filter(run ->
                         run.result() != null && (run.isDone() || run.status().equals(SeedGroup.DIVERGED)))
@@ -125,6 +132,7 @@ public record Sweep(RankingMetric metric, List<Axis> axes, List<Point> points) {
         List<Double> stability = ended.isEmpty() ? List.of() : ratios.of(ended.get(0));
         if (ended.isEmpty() || ended.get(0).ends().isEmpty()) {
             return List.of(new Point(
+                    label,
                     parameters,
                     finite(group.results(metric.key()).values()),
                     finite(group.results(RoundsTable.SPREAD.name()).values()),
@@ -142,6 +150,7 @@ public record Sweep(RankingMetric metric, List<Axis> axes, List<Point> points) {
             all.putAll(parameters);
             all.keySet().removeAll(List.of("coupling.gain", "simulation.gains", "gains"));
             points.add(new Point(
+                    label,
                     all,
                     finite(column(ends, CurvesTable.LOSS)),
                     finite(column(ends, CurvesTable.SPREAD)),
@@ -178,6 +187,7 @@ public record Sweep(RankingMetric metric, List<Axis> axes, List<Point> points) {
                 axes.stream()
                         .map(axis -> axis.values().indexOf(point.value(axis.name())))
                         .toList());
+        json.put("group", point.group());
         json.put("result", json(point.result()));
         json.put("spread", json(point.spread()));
         json.put("diverged", PageJson.rough(point.diverged()));

@@ -48,16 +48,24 @@ const Report = (() => {
 
   const stateOf = each => (each.status === 'running' ? 'running when this was written' : each.status);
 
+  /** A comparison's links to its runs end with the number of directories between them, and its own file. */
+  const fromHere = page => `${page}#from=${page.split('/').filter(part => part !== '.').length - 1}/${location.pathname.split('/').at(-1)}`;
+
+  function wayBack() {
+    const [, depth, file] = location.hash.match(/^#from=(\d\d?)\/([^/\\]*)$/) ?? [];
+    return depth ? [['Back to the comparison', './' + '../'.repeat(depth) + file]] : [];
+  }
+
   async function run() {
     const rounds = roundsCsv();
-    await Quorum.show('run', {
+    await Quorum.show(RunPage.show, {
       live: false,
       id: () => data.id,
       ids: () => [],
       runs: async () => ({runs: [data]}),
       run: async (id, query) => part(query),
       state: stateOf,
-      links: {run: () => null, runs: () => null, comparison: () => null, of: each => [['Plotted rounds as CSV', rounds, each.id + '-rounds.csv']]},
+      links: {run: () => null, runs: () => null, comparison: () => null, of: each => [...wayBack(), ['Plotted rounds as CSV', rounds, each.id + '-rounds.csv']]},
     });
     const rows = document.getElementById('quorum-rows');
     if (data.theory.length) rows.before(theory());
@@ -122,8 +130,10 @@ const Report = (() => {
     let details;
     const read = () => (details ??= JSON.parse(document.getElementById('details').textContent));
     const complete = group => Object.assign(group, read().groups[group.name]);
-    Batch.begin({live: false, state: stateOf, links: {run: each => each.page ?? null}, address: page => page, curvesOf: complete});
-    Batch.show(data);
+    Quorum.show(from => {
+      Batch.begin(from);
+      Batch.show(data);
+    }, {live: false, state: stateOf, address: fromHere, curvesOf: complete});
     const more = el('details', {id: 'quorum-more', ontoggle: () => {
       if (more.childElementCount > 1) return;
       data.rankings.forEach(ranking => ranking.groups.forEach(complete));
@@ -187,7 +197,7 @@ const Report = (() => {
     const table = el('div');
     host.replaceChildren(el('h3', null, 'Runs and their differences'), table);
     const colours = new Map(groups.flatMap(group => group.runs.map(([id]) => [id, Batch.colourOf(group)])));
-    Quorum.showDifferences(table, runs.map(each => ({...each, colour: colours.get(each.id)})));
+    Runs.showDifferences(table, runs.map(each => ({...each, colour: colours.get(each.id)})), {links: {run: each => each.page && fromHere(each.page)}});
   }
 
   return {run, comparison};

@@ -2,7 +2,7 @@
 'use strict';
 
 (() => {
-  const {page, root, live} = Quorum.main.dataset;
+  const {page, root, live, batch} = Quorum.main.dataset;
   const chosen = new URLSearchParams(location.search);
   const runAddress = run => `${root}/quorum/run/?id=${encodeURIComponent(run.id)}`;
 
@@ -47,6 +47,7 @@
       comparison: runs => sideBySide(runs.map(run => run.id)),
       job: job => `${root}/jobs/job/?id=${job}`,
       of: run => [
+        ...(batch === 'true' ? [['The batch', source.links.batch()]] : []),
         ['All runs', `${root}/quorum/runs/`],
         ['Plotted rounds as CSV', `${root}/quorum-data/rounds.csv?id=${encodeURIComponent(run.id)}`],
         ['Spark’s jobs', `${root}/jobs/`],
@@ -65,6 +66,7 @@
     });
   }
 
-  if (page === 'batch') batchPage();
-  else Quorum.show(page === 'start' ? 'runs' : page, source);
+  // A page loads only its own scripts.
+  const pages = {batch: batchPage, run: () => RunPage.show(source), compare: () => Runs.compare(source)};
+  Quorum.show(pages[page] ?? Runs.list, source);
 })();

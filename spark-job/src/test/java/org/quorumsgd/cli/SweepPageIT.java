@@ -53,6 +53,7 @@ final class SweepPageIT {
                     .containsExactly(1, 3, 1);
             browser.screenshot(SCREENSHOTS.resolve("sweep-curve.png"));
 
+            walkToARunAndBack(browser, "Back to the comparison");
             Object application = new RunFiles(directory.resolve("b/coupling.gain=1,agents=2,seed=1"))
                     .manifest()
                     .cluster()
@@ -61,6 +62,7 @@ final class SweepPageIT {
             history.await("the History Server has the batch", () -> BatchPageIT.answers(tab));
             open(browser, tab);
             assertThat(told(browser, ".cell")).isEqualTo(cells);
+            walkToARunAndBack(browser, "The batch");
         }
         Files.write(
                 SCREENSHOTS.resolve("sweep-notebook.png"), notebook().figures().get(0));
@@ -100,6 +102,31 @@ final class SweepPageIT {
                     .allMatch(cell -> cell.contains("agents = 2") && !cell.contains("diverged"));
         }
         assertThat(notebook().figures()).hasSize(2);
+    }
+
+    private static void walkToARunAndBack(Chromium browser, String back) throws IOException {
+        choose(browser, "up", "agents");
+        choose(browser, "show", "result");
+        browser.evaluate("document.querySelector('select[aria-label=show]').focus()");
+        browser.press("ArrowDown");
+        browser.await("document.activeElement.value === 'spread' && document.querySelector('svg[aria-label=spread]')");
+        browser.evaluate("document.querySelector('.cell[aria-label=\"coupling.gain = 1, agents = 2\"]').focus()");
+        browser.press("Enter");
+        browser.evaluate("document.querySelector('#quorum-ranking td[data-key=result]').click()");
+        browser.evaluate("document.querySelector('#quorum-ranking input[type=checkbox]').click()");
+        browser.await("document.querySelector('#quorum-ranking details[open] a')");
+        browser.screenshot(SCREENSHOTS.resolve("opened-cell.png"));
+
+        browser.evaluate("document.querySelector('#quorum-sweep .opened a').click()");
+        browser.await(
+                "document.querySelector('#quorum-words')?.textContent.includes('Run coupling.gain=1,agents=2,seed=1,')");
+        assertThat(browser.text("#quorum-links a")).isEqualTo(back);
+        browser.evaluate("document.querySelector('#quorum-links a').click()");
+
+        browser.await(
+                "document.querySelector('svg[aria-label=spread]') && document.querySelector('#quorum-sweep .opened')");
+        browser.await("document.querySelector('#quorum-ranking details[open] a')");
+        browser.await("document.querySelector('#quorum-ranking input[type=checkbox]').checked === false");
     }
 
     private ExecutedNotebook notebook() throws IOException, InterruptedException {

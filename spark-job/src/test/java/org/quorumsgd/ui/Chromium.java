@@ -149,6 +149,15 @@ public final class Chromium implements AutoCloseable {
         }
     }
 
+    /** Presses a key of the keyboard, such as {@code Tab} or {@code +}. */
+    public void press(String key) {
+        int code =
+                Map.of("Tab", 9, "Enter", 13, "ArrowRight", 39, "ArrowDown", 40).getOrDefault(key, 0);
+        for (String type : List.of("rawKeyDown", "keyUp")) {
+            send(session, "Input.dispatchKeyEvent", Map.of("type", type, "key", key, "windowsVirtualKeyCode", code));
+        }
+    }
+
     /** Drags the mouse across the middle of an element, from one share of its width to another. */
     void drag(String selector, double from, double to) {
         JsonNode box = evaluate("(() => { const element = document.querySelector('" + selector + "');"

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.junit.jupiter.api.AfterAll;
@@ -171,6 +173,44 @@ final class QuorumTabIT {
     }
 
     @Test
+    void theKeyboardZoomsAndHidesLinesAndKeepsItsFocus() {
+        String newest =
+                "parseInt(document.querySelector('#quorum-rows td[data-key=round]').textContent.replace(',', ''))";
+        browser.open(tab + "run/?id=many");
+        browser.await("document.querySelectorAll('#quorum .uplot').length >= 7");
+        browser.evaluate("document.querySelector('figure button').focus()");
+
+        browser.press("Tab");
+        browser.press("+");
+        browser.await("Math.abs(" + newest + " - 75000) < 1000");
+        browser.press("ArrowRight");
+        browser.await("Math.abs(" + newest + " - 87500) < 1000");
+        browser.press("0");
+        browser.await(newest + " === 100000");
+        browser.press("Tab");
+        browser.press("Enter");
+        browser.evaluate("window.legend = document.activeElement; document.querySelector('figure button').click()");
+
+        browser.await("!window.legend.isConnected && document.activeElement.matches('.u-series.u-off th')");
+    }
+
+    @Test
+    void theListHasTheValidationLossOnANarrowScreen() throws IOException {
+        browser.resize(700, 900);
+        browser.open(tab);
+        browser.await("document.querySelectorAll('#quorum tbody tr').length === 4");
+        browser.screenshot(SCREENSHOTS.resolve("runs-narrow.png"));
+        List<Double> ends = Stream.of("validation_loss", "test_error")
+                .map(key -> browser.evaluate(
+                                "document.querySelector('td[data-key=" + key + "]').getBoundingClientRect().right")
+                        .asDouble())
+                .toList();
+        browser.resize(1400, 900);
+
+        assertThat(ends).allMatch(end -> end > 0 && end <= 700);
+    }
+
+    @Test
     void tableIsSortedByTheColumnThatIsClicked() {
         browser.open(tab + "run/?id=many");
         browser.await("document.querySelector('#quorum-rows tbody tr')");
@@ -236,6 +276,7 @@ final class QuorumTabIT {
                                 + " alarm.textContent.replace(/[0-9]+/, 'N')).join('; ')")
                         .textValue())
                 .isEqualTo("Desynchronized since round N; Slower than before since round N; Diverging since round N");
+        assertThat(browser.text("#quorum-synchronization")).startsWith("The agents are not synchronized");
         int slower =
                 Integer.parseInt(browser.text(".alarms li:nth-child(2) strong").replaceAll("\\D", ""));
         assertThat(slower).as("median of five after round 700").isEqualTo(702);

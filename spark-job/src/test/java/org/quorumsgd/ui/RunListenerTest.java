@@ -75,9 +75,9 @@ final class RunListenerTest {
         RunJson.writeRun(out, reader.run("r").orElseThrow(), reader, reader.rounds("r", 0, ALL), 300);
 
         int page = 0;
-        // A run's page does not load the files of a batch's.
-        for (PageFile file :
-                EnumSet.complementOf(EnumSet.of(PageFile.SWEEP_SCRIPT, PageFile.BATCH_SCRIPT, PageFile.BATCH_STYLE))) {
+        // A run's page does not load the files of a batch's or a list's.
+        for (PageFile file : EnumSet.complementOf(
+                EnumSet.of(PageFile.RUNS_SCRIPT, PageFile.SWEEP_SCRIPT, PageFile.BATCH_SCRIPT, PageFile.BATCH_STYLE))) {
             page += file.text().getBytes(UTF_8).length;
         }
         assertThat(out.toString().length() + page).isLessThan(300_000);

@@ -13,6 +13,10 @@ public enum PageFile {
     CHART_SCRIPT("uPlot.iife.min.js"),
     CHART_STYLE("uPlot.min.css"),
     SCRIPT("quorum.js"),
+    CHARTS_SCRIPT("chart.js"),
+    STRIP_SCRIPT("strip.js"),
+    RUN_SCRIPT("run.js"),
+    RUNS_SCRIPT("runs.js"),
     /** The section about the delivered model. */
     MODEL_SCRIPT("model.js"),
     /** The plot of a sweep over its parameters. */

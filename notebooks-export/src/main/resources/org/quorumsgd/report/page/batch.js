@@ -6,12 +6,15 @@
  */
 'use strict';
 const Batch = (() => {
-  const {main, el, svg, colour, format, duration, SortedTable, Chart, COLOURS} = Quorum;
+  const {main, el, svg, colour, format, duration, SortedTable, remember} = Quorum;
+  const {Chart, COLOURS} = Charts;
   const SHOWN = 5;
   const MOST_ROWS = 30;
   let source;
 
   const runLink = ([id, page]) => el('span', {class: 'run'}, page == null ? id : el('a', {href: source.address(page)}, id));
+  /** The runs of a configuration. */
+  const runLinks = group => el('ul', {class: 'runs'}, ...group.runs.map(run => el('li', null, runLink(run))));
   const section = (name, title, ...content) => el('section', {id: 'quorum-' + name}, el('h3', null, title), ...content);
   const mark = (status, text = status) => el('span', {class: 'state ' + status}, text);
 
@@ -104,9 +107,13 @@ const Batch = (() => {
   class Ranking {
     constructor(ranking, nights) {
       const {data, metric} = ranking;
-      this.filter = el('input', {type: 'search', placeholder: 'filter configurations', 'aria-label': 'filter configurations', oninput: () => this.draw()});
+      this.chosen = remember('ranking' + data, {filter: '', baseline: null, opened: {}});
+      this.filter = el('input', {type: 'search', placeholder: 'filter configurations', 'aria-label': 'filter configurations', value: this.chosen.filter, oninput: () => {
+        this.chosen.filter = this.filter.value;
+        this.draw();
+      }});
       this.choice = el('select', {onchange: () => {
-        this.baseline = this.choice.value;
+        this.chosen.baseline = this.choice.value;
         this.draw();
       }});
       this.tools = el('div', {class: 'links'}, this.filter, el('label', null, 'difference to ', this.choice));
@@ -119,8 +126,12 @@ const Batch = (() => {
         {key: 'n', label: 'seeds', cell: row => seeds(row.group, row.n)},
         {key: 'duration', label: 'time per run', cell: row => (row.duration == null ? '–' : duration(row.duration))},
         ...(nights?.dates.length > 1 ? [{key: 'change', label: `${nights.metric} by night`, cell: row => curve(row.nights, nights.dates, row.change)}] : []),
+        {key: 'runs', label: 'runs', text: true, cell: row => this.runsOf(row.group)},
       ], 'Configurations');
       this.table.most = MOST_ROWS;
+      this.table.body.addEventListener('click', ({target}) => {
+        if (!target.closest('a, label, details')) target.closest('tr')?.querySelector('summary').click();
+      });
       this.all = this.node.appendChild(el('button', {type: 'button', onclick: () => {
         this.table.most = Infinity;
         this.draw();
@@ -133,11 +144,11 @@ const Batch = (() => {
       const samples = ranking.groups.map(group => group.results[ranking.metric.key]).filter(Boolean);
       this.digits = decimals(samples.map(each => each.deviation)) ?? decimals(samples.map(each => Math.abs(each.mean) / 10));
       const names = Object.keys(ranking.differences).map(at => ranking.groups[at].name);
-      if (!names.includes(this.baseline)) this.baseline = null;
+      if (!names.includes(this.chosen.baseline)) this.chosen.baseline = null;
       if (names.join() !== [...this.choice.options].map(option => option.value).join()) {
         this.choice.replaceChildren(...names.map(name => el('option', {value: name}, name)));
       }
-      this.choice.value = this.baseline ?? ranking.groups[ranking.baseline]?.name ?? '';
+      this.choice.value = this.chosen.baseline ?? ranking.groups[ranking.baseline]?.name ?? '';
       this.tools.style.display = names.length > 1 || ranking.groups.length > MOST_ROWS ? '' : 'none';
       this.rest.textContent = ranking.count > ranking.groups.length ? `The report has all ${format(ranking.count)} configurations.` : '';
       this.draw();
@@ -159,6 +170,12 @@ const Batch = (() => {
       this.table.show(rows);
       this.all.textContent = `show all ${format(rows.length)}`;
       this.all.hidden = rows.length <= this.table.most;
+    }
+
+    runsOf(group) {
+      const {opened} = this.chosen;
+      return el('details', {open: opened[group.name] ? '' : null, ontoggle: ({target}) => (opened[group.name] = target.open)},
+        el('summary', {'aria-label': 'runs of ' + group.name}, 'show'), runLinks(group));
     }
 
     resultText(sample) {
@@ -202,13 +219,12 @@ const Batch = (() => {
   // ---- The curves: one for each chosen configuration, in a band over its seeds
 
   const VALIDATION_LOSS = {title: 'Validation loss', unit: 'loss', key: 'validation_loss'};
-  const chartOf = key => [VALIDATION_LOSS, ...Quorum.COMPARISONS].find(chart => chart.key === key);
+  const chartOf = key => [VALIDATION_LOSS, ...Charts.COMPARISONS].find(chart => chart.key === key);
   const slots = new Map(); // the name of a chosen group -> the number of its colour
   const panels = []; // [{host, wanted, charts}]
   const rankings = new Map();
-  let hasChosen = false;
+  const chosen = {drawn: null, axis: null}; // drawn: the reader's slots, if there are any
   let groups = [];
-  let axis = null;
   let range = null;
 
   const colourName = name => 'c' + slots.get(name) % COLOURS;
@@ -223,20 +239,21 @@ const Batch = (() => {
 
   function pick(group) {
     const onchange = event => {
-      hasChosen = true;
       if (event.target.checked) choose(group.name);
       else slots.delete(group.name);
+      chosen.drawn = [...slots];
       rankings.forEach(ranking => ranking.draw());
       draw();
     };
     return el('label', {class: 'pick'}, el('input', {
-      type: 'checkbox', 'aria-label': 'draw', onchange, checked: slots.has(group.name) ? '' : null,
+      type: 'checkbox', 'aria-label': 'draw ' + group.name, onchange, checked: slots.has(group.name) ? '' : null,
       disabled: group.curves || source.curvesOf || slots.has(group.name) ? null : '',
     }), swatch(group), group.name);
   }
 
   /** Converts a round to the chosen axis, between the rounds at which both are known. */
-  function place({round: known, [Quorum.AXES[axis]]: values}, round) {
+  function place(axes, axis, round) {
+    const {round: known, [Charts.AXES[axis]]: values} = axes;
     const next = known.findIndex(each => each >= round);
     if (next <= 0) return values.at(next) * round / known.at(next);
     return values[next - 1] + (values[next] - values[next - 1]) * (round - known[next - 1]) / (known[next] - known[next - 1]);
@@ -249,14 +266,14 @@ const Batch = (() => {
   }
 
   function draw() {
-    const chosen = groups.filter(group => slots.has(group.name));
-    chosen.filter(group => !group.curves).forEach(group => source.curvesOf?.(group));
-    const has = (group, name) => group.axes?.[Quorum.AXES[name]];
-    const axes = Object.keys(Quorum.AXES).filter(name => chosen.some(group => has(group, name)));
-    if (!axes.includes(axis)) axis = axes.includes('epochs') ? 'epochs' : axes[0];
+    const picked = groups.filter(group => slots.has(group.name));
+    picked.filter(group => !group.curves).forEach(group => source.curvesOf?.(group));
+    const has = (group, name) => group.axes?.[Charts.AXES[name]];
+    const axes = Object.keys(Charts.AXES).filter(name => picked.some(group => has(group, name)));
+    const axis = [chosen.axis, 'epochs', ...axes].find(name => axes.includes(name));
     for (const {host, wanted, charts} of panels) {
       for (const chart of new Set([...wanted, ...charts.keys()])) {
-        const measured = chosen.filter(group => has(group, axis) && group.curves[chart.key]?.mean.some(value => !chart.log || value > 0));
+        const measured = picked.filter(group => has(group, axis) && group.curves[chart.key]?.mean.some(value => !chart.log || value > 0));
         if (!wanted.includes(chart) || !measured.length) {
           charts.get(chart)?.remove();
           charts.delete(chart);
@@ -265,7 +282,7 @@ const Batch = (() => {
         if (!charts.has(chart)) charts.set(chart, new Chart(host, {...chart, log: chart.log || spansDecades(measured, chart)}, wanted.indexOf(chart)));
         const [x, ...lines] = uPlot.join(measured.map(group => {
           const {round, mean, low = mean, high = mean} = group.curves[chart.key];
-          return Quorum.within(range, round.map(each => place(group.axes, each)), mean, low, high);
+          return Charts.within(range, round.map(each => place(group.axes, axis, each)), mean, low, high);
         }));
         charts.get(chart).show(x, measured.map((group, at) => ({
           label: group.name, colour: colour(colourName(group.name)), values: lines[3 * at],
@@ -275,16 +292,16 @@ const Batch = (() => {
     }
     parts.tools.style.display = axes.length ? '' : 'none';
     changed(parts.axes, [axes, axis, range], () => [
-      Quorum.axisChoice(axes, axis, name => {
-        axis = name;
-        Quorum.look(null);
+      Charts.axisChoice(axes, axis, name => {
+        chosen.axis = name;
+        Charts.look(null);
       }),
-      el('button', {type: 'button', disabled: range ? null : '', onclick: () => Quorum.look(null)}, 'zoom out')]);
+      el('button', {type: 'button', disabled: range ? null : '', onclick: () => Charts.look(null)}, 'zoom out')]);
   }
 
   /** Draws the charts that the page has left out. */
   function drawOthers(host) {
-    panels.push({host, wanted: [VALIDATION_LOSS, ...Quorum.COMPARISONS].filter(chart => !panels[0].wanted.includes(chart)), charts: new Map()});
+    panels.push({host, wanted: [VALIDATION_LOSS, ...Charts.COMPARISONS].filter(chart => !panels[0].wanted.includes(chart)), charts: new Map()});
     draw();
   }
 
@@ -303,11 +320,11 @@ const Batch = (() => {
   function begin(from) {
     source = from;
     Object.entries({answers: 'answers', tools: 'links', axes: 'links', best: 'charts'}).forEach(([name, style]) => parts[name].classList.add(style));
-    parts.tools.append(parts.axes, Quorum.smoothingChoice(),
+    parts.tools.append(parts.axes, Charts.smoothingChoice(),
       el('span', {class: 'hint'}, 'A line is the mean over the seeds, and its band goes from the lowest to the highest. Drag to zoom.'));
     main.append(parts.heading, parts.running, parts.answers, parts.sweep, parts.tools, parts.best, parts.ranking);
     panels.push({host: parts.best, wanted: [], charts: new Map()});
-    Quorum.follow(from, view => {
+    Charts.follow(view => {
       range = view;
       draw();
     });
@@ -316,15 +333,19 @@ const Batch = (() => {
   /** Shows new data. state: {isUnderWay, progress, note, withdrawn, report}, all of which only the tab has. */
   function show(data, state = {}) {
     document.title = `${data.title} - Quorum`;
+    if (!shown.size) remember('curves', chosen).drawn?.forEach(([name, slot]) => slots.set(name, slot));
     changed(parts.heading, [data.title, data.ended, data.times, state.note], () => [
       el('h2', null, data.title), el('p', null, [data.ended, data.times, state.note].filter(Boolean).join('; '))]);
     changed(parts.running, state.progress, () => (state.progress ? progress(state.progress) : []));
     changed(parts.answers, [{...data, rankings: null, drawn: null, sweep: null}, {...state, progress: Boolean(state.progress)}], () => answers(data, state));
-    Sweep.show(parts.sweep, data.sweep);
     if (shown.get(parts.ranking) === JSON.stringify(data)) return;
     shown.set(parts.ranking, JSON.stringify(data));
     groups = data.rankings.flatMap(ranking => ranking.groups);
-    if (!hasChosen) {
+    Sweep.show(parts.sweep, data.sweep, label => {
+      const group = groups.find(each => each.label === label);
+      return group ? runLinks(group) : el('p', null, 'The report lists them.');
+    });
+    if (!chosen.drawn) {
       const wanted = data.drawn.slice(0, COLOURS);
       [...slots.keys()].filter(name => !wanted.includes(name)).forEach(name => slots.delete(name));
       wanted.forEach(choose);

@@ -153,7 +153,7 @@ def test_the_second_night_keeps_old_rows_and_adds_new_ones(spark, first):
 
 def test_a_second_night_refuses_a_table_whose_rows_new_ids_would_shift(spark):
     def model(sizes):
-        joined = nn.Embedding(sizes["user"] + sizes["item"], 1, sparse=True)
+        joined = nn.Embedding(sizes["user"] + sizes["item"] + 1, 1, sparse=True)
         return nn.ModuleDict({"user": joined, "item": joined})
 
     earlier = estimator(model=model, epochs=1).fit(ratings(spark, range(40)))

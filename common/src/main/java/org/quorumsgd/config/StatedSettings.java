@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 
@@ -56,6 +57,11 @@ public final class StatedSettings {
 
     public boolean has(Key<?> key) {
         return values.containsKey(key);
+    }
+
+    /** Returns whether the key is stated as something other than null. */
+    public boolean hasValue(Key<?> key) {
+        return has(key) && !Optional.empty().equals(values.get(key));
     }
 
     /** Returns whether most keys are given, as in the reference or in a rendered configuration, so that giving one shows no intent. */

@@ -12,6 +12,9 @@ import org.quorumsgd.run.Safetensors;
 
 /** The shapes of a tensor that has become smaller along no axis. Each earlier value keeps its indices. */
 record GrownTensor(List<Integer> before, List<Integer> after) {
+    /** For padding, masks and the like. */
+    private static final int MOST_SPARE_ROWS = 3;
+
     /** Returns such tensors by their names. */
     static Map<String, GrownTensor> between(List<Safetensors.Tensor> earlier, List<Safetensors.Tensor> later) {
         Map<String, List<Integer>> shapes = new HashMap<>();
@@ -36,8 +39,10 @@ record GrownTensor(List<Integer> before, List<Integer> after) {
 
     /** Returns whether its rows have grown as those of two or all vocabularies together, given their earlier and later sizes. */
     boolean joins(Map<String, Integer> earlier, Map<String, Integer> later) {
-        Predicate<Set<String>> fits =
-                names -> before.get(0) == total(earlier, names) && after.get(0) == total(later, names);
+        Predicate<Set<String>> fits = names -> {
+            int spare = before.get(0) - total(earlier, names);
+            return spare >= 0 && spare <= MOST_SPARE_ROWS && after.get(0) == total(later, names) + spare;
+        };
         Set<String> all = later.keySet();
         return !before.isEmpty()
                 && before.get(0) < after.get(0)

@@ -63,14 +63,14 @@ public final class AgentRows {
     private static void requireLearntGroups(
             SplitRule split, Map<String, String> numbered, Configuration configuration) {
         if (split.by() == SplitBy.ENTITY
-                && !configuration.states(Keys.DATA_ENTITY_COLUMN)
+                && !configuration.stated().hasValue(Keys.DATA_ENTITY_COLUMN)
                 && split.validationFraction() + split.testFraction() > 0
                 && numbered.containsKey(split.columns().get(0))) {
             throw InvalidInputException.of("Invalid split: it holds out whole groups of "
                     + split.columns().get(0)
-                    + ", whose ids the model would never learn (expected " + Keys.DATA_TIME_COLUMN.name() + " or "
-                    + Keys.DATA_SPLIT_COLUMN.name() + ", or " + Keys.DATA_ENTITY_COLUMN.name()
-                    + " to judge the model on unknown ids)");
+                    + ", whose ids the model would never learn (expected " + Keys.DATA_TIME_COLUMN.name() + ", a "
+                    + Keys.DATA_SPLIT_COLUMN.name() + " that names validation rows, or "
+                    + Keys.DATA_ENTITY_COLUMN.name() + " to judge the model on unknown ids)");
         }
     }
 

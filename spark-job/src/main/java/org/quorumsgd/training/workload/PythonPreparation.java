@@ -75,7 +75,10 @@ final class PythonPreparation {
                     List.of(
                             table,
                             earlierSha256,
-                            given.value(Keys.DATA_ENTITY_COLUMN).map(any -> size)),
+                            given.value(Keys.DATA_ENTITY_COLUMN)
+                                    .filter(any ->
+                                            given.value(Keys.DATA_GROUP_COLUMN).isEmpty())
+                                    .map(any -> size)),
                     keys -> new AgentRows(
                             table,
                             given,

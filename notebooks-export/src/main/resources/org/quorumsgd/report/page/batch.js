@@ -107,7 +107,7 @@ const Batch = (() => {
   class Ranking {
     constructor(ranking, nights) {
       const {data, metric} = ranking;
-      this.chosen = remember('ranking' + data, {filter: '', baseline: null, opened: {}});
+      this.chosen = remember('ranking' + data, {filter: '', baseline: null, opened: {}, showsAll: false});
       this.filter = el('input', {type: 'search', placeholder: 'filter configurations', 'aria-label': 'filter configurations', value: this.chosen.filter, oninput: () => {
         this.chosen.filter = this.filter.value;
         this.draw();
@@ -128,11 +128,12 @@ const Batch = (() => {
         ...(nights?.dates.length > 1 ? [{key: 'change', label: `${nights.metric} by night`, cell: row => curve(row.nights, nights.dates, row.change)}] : []),
         {key: 'runs', label: 'runs', text: true, cell: row => this.runsOf(row.group)},
       ], 'Configurations');
-      this.table.most = MOST_ROWS;
+      this.table.most = this.chosen.showsAll ? Infinity : MOST_ROWS;
       this.table.body.addEventListener('click', ({target}) => {
         if (!target.closest('a, label, details')) target.closest('tr')?.querySelector('summary').click();
       });
       this.all = this.node.appendChild(el('button', {type: 'button', onclick: () => {
+        this.chosen.showsAll = true;
         this.table.most = Infinity;
         this.draw();
       }}));
@@ -163,7 +164,7 @@ const Batch = (() => {
         const [difference, half] = (at === baseline ? null : differences[baseline]?.[at]) ?? [null, null];
         const nights = this.nights?.results[group.label] ?? this.nights?.results[''] ?? [];
         return {
-          group, sample, nights, difference, half, isBaseline: at === baseline, rank: group.rank, name: group.name, result: sample?.mean, n: sample?.n ?? 0,
+          group, sample, nights, difference, half, isBaseline: at === baseline, rank: group.rank, name: group.name, runs: group.name, result: sample?.mean, n: sample?.n ?? 0,
           duration: group.duration, change: nights.at(-1) == null || nights.at(-2) == null ? null : nights.at(-1) / nights.at(-2),
         };
       }).filter(row => wanted.every(word => row.name.toLowerCase().includes(word)));
@@ -345,6 +346,7 @@ const Batch = (() => {
       const group = groups.find(each => each.label === label);
       return group ? runLinks(group) : el('p', null, 'The report lists them.');
     });
+    if (chosen.drawn?.length && !groups.some(({name}) => slots.has(name))) chosen.drawn = null; // of another batch with this title
     if (!chosen.drawn) {
       const wanted = data.drawn.slice(0, COLOURS);
       [...slots.keys()].filter(name => !wanted.includes(name)).forEach(name => slots.delete(name));

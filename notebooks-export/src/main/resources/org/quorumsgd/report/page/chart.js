@@ -68,9 +68,9 @@ const Charts = (() => {
     }
 
     press(event) {
-      if (!KEYS[event.key] || event.ctrlKey || event.metaKey || event.altKey || !this.whole) return;
+      if (!KEYS[event.key] || event.ctrlKey || event.metaKey || event.altKey || !this.rounds) return;
       event.preventDefault();
-      const [first, last] = this.whole;
+      const [first, last] = this.whole ?? view; // a chart that was made during a zoom knows no more
       const [from, to] = view ?? this.whole;
       const [begin, end] = KEYS[event.key].map(share => from + share * (to - from));
       const start = Math.max(first, Math.min(begin, last - (end - begin)));

@@ -59,7 +59,7 @@ const Strip = (() => {
     }
 
     tell(event) {
-      const {round, distance, canvas} = this;
+      const {round, distance} = this;
       const agent = Math.floor(event.offsetY / this.rowHeight);
       const near = column => Math.abs(this.x(round[column]) - event.offsetX);
       const column = round.reduce((best, _, index) => (near(index) < near(best) ? index : best), 0);

@@ -188,7 +188,7 @@ const Sweep = (() => {
     const isSame = JSON.stringify(data) === JSON.stringify(sweep);
     [host, sweep, runsOf] = [part, data, linksOf];
     if (!sweep) host.replaceChildren();
-    else if (!isSame) draw();
+    else if (!isSame || chosen.opened) draw();
   }
 
   return {show};

@@ -14,7 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-import psutil
+import psutil  # type: ignore[import-untyped]
 import torch
 from pyspark.sql import DataFrame, SparkSession
 from torch import Tensor, nn
@@ -85,7 +85,7 @@ def hashes_after_faults(estimator: QuorumTorch, ratings: DataFrame, work: Path) 
         estimator.copy().setParams(loss=disturbed(fail), resume="night").fit(ratings)
     resumed = estimator.setParams(resume="night").fit(ratings)
     assert (work / "killed").exists()
-    assert b"after_round" in resumed.run_file("manifest.json")
+    assert b"after_round" in (resumed.run_file("manifest.json") or b"")
     return [each.summary["quorum_sha256"] for each in (restarted, resumed)]
 
 

@@ -100,9 +100,10 @@ class Definition:
 def _centre_unknown_rows(module: nn.Module, sizes: Collection[int]) -> None:
     """Training may never use the row of unknown ids. A random one would shift all their predictions alike."""
     for part in module.modules():
-        is_table = isinstance(part, nn.Embedding | nn.EmbeddingBag) and part.num_embeddings in sizes
-        if is_table and part.weight.requires_grad and part.weight[0].any():
-            part.weight[0] = part.weight[:_AVERAGED_ROWS].double().mean(0)
+        if isinstance(part, nn.Embedding | nn.EmbeddingBag) and part.num_embeddings in sizes:
+            rows = part.weight
+            if rows.requires_grad and rows[0].any():
+                rows[0] = rows[:_AVERAGED_ROWS].double().mean(0)
 
 
 def _parts(reference: str, content: bytes, arguments: list[str], seed: Callable[[], None], run: Run | None) -> Any:

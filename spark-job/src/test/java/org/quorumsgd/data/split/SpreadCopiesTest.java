@@ -2,6 +2,7 @@ package org.quorumsgd.data.split;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -25,7 +26,7 @@ class SpreadCopiesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 300, Integer.MAX_VALUE})
-    void copiesAreNumberedByTheirOtherColumnsInAnyOrderOfTheTable(int hashes) {
+    void copiesAreNumberedByTheirOtherColumnsInAnyOrderOfTheTable(int hashes) throws IOException {
         Random random = new Random(hashes);
         List<Row> rows = new ArrayList<>();
         List<List<Long>> expected = new ArrayList<>();

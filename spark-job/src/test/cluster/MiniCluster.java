@@ -44,9 +44,14 @@ final class MiniCluster {
         MiniYARNCluster yarn = new MiniYARNCluster("yarn", 2, 1, 1);
         Configuration settings = settings(root);
         security.forEach(settings::set);
+        // The address of the proxy to the applications' pages is that of the settings, so it cannot have port 0.
+        settings.setBoolean(YarnConfiguration.YARN_MINICLUSTER_FIXED_PORTS, true);
+        for (String service : new String[] {"", "admin.", "scheduler.", "resource-tracker.", "webapp."}) {
+            settings.set(YarnConfiguration.RM_PREFIX + service + "address", "localhost:" + NetUtils.getFreeSocketPort());
+        }
         yarn.init(settings);
         yarn.start();
-        while (yarn.getConfig().get(YarnConfiguration.RM_ADDRESS).endsWith(":0") || !yarn.waitForNodeManagersToConnect(100)) {
+        while (!yarn.waitForNodeManagersToConnect(100)) {
             Thread.sleep(50);
         }
 

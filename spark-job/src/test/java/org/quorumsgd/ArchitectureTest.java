@@ -204,6 +204,8 @@ final class ArchitectureTest {
                     "..quorumsgd.dl4j.spark..")
             .and() // These only decide who writes.
             .haveNameNotMatching(".*\\.store\\.(WriterLock|Holder|GrowingTable)")
+            .and() // This only tells whether a page is open.
+            .haveNameNotMatching(".*\\.ui\\.TabData")
             .should()
             .callMethod(System.class, "nanoTime")
             .orShould()

@@ -12,14 +12,16 @@ import java.util.Locale;
 public record Restart(int afterRound, String cause, int lostRounds, double lostSeconds) {
     /** Returns it as a warning. */
     public String sentence(long number) {
-        return String.format(
-                Locale.ROOT,
-                "Restart %d returns to %s, which costs %d %s and %.0f s of work. %s",
-                number,
-                afterRound == 0 ? "the beginning" : "the checkpoint after round " + afterRound,
-                lostRounds,
-                lostRounds == 1 ? "round" : "rounds",
-                lostSeconds,
-                cause);
+        String cost = lostRounds == 0 && lostSeconds == 0
+                ? ""
+                : String.format(
+                        Locale.ROOT,
+                        ", which costs %d %s and %.0f s of work",
+                        lostRounds,
+                        lostRounds == 1 ? "round" : "rounds",
+                        lostSeconds);
+        return "Restart " + number + " returns to "
+                + (afterRound == 0 ? "the beginning" : "the checkpoint after round " + afterRound) + cost + ". "
+                + cause;
     }
 }

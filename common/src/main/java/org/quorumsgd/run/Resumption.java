@@ -1,7 +1,9 @@
 package org.quorumsgd.run;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.io.Serializable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
@@ -23,5 +25,13 @@ public record Resumption(
         Restart restart) {
     public Resumption {
         at = at.truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** What events and pages have of it. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Mark(long atMillis, int afterRound, boolean restart) implements Serializable {}
+
+    public Mark mark() {
+        return new Mark(at.toEpochMilli(), afterRound, restart != null);
     }
 }

@@ -169,8 +169,8 @@ public record Summary(
     }
 
     /**
-     * Returns the values that stand for the whole run in place of the last ones of {@code rounds.csv}: the throughput of all rounds and,
-     * if the best model was delivered, its metrics.
+     * Returns the values that stand for the whole run in place of the last ones of {@code rounds.csv}. NaN is a metric of a best model that was
+     * not measured: the table's last one belongs to another model.
      */
     public Map<Column, Double> finalValues() {
         Map<Column, Double> values = new LinkedHashMap<>();
@@ -179,12 +179,17 @@ public record Summary(
                 values.put(column, value);
             }
         };
-        if (delivered != null && delivered.best()) {
-            put.accept(RoundsTable.VALIDATION_LOSS, validationLoss);
-            put.accept(RoundsTable.VALIDATION_ERROR, validationError);
-            put.accept(RoundsTable.TEST_LOSS, testLoss);
-            put.accept(RoundsTable.TEST_ERROR, testError);
-        }
+        Double unknown = delivered != null && delivered.best() ? (Double) Double.NaN : null;
+        put.accept(RoundsTable.VALIDATION_LOSS, validationLoss == null ? unknown : validationLoss);
+        put.accept(RoundsTable.VALIDATION_ERROR, validationError == null ? unknown : validationError);
+        put.accept(RoundsTable.TEST_LOSS, testLoss == null ? unknown : testLoss);
+        put.accept(RoundsTable.TEST_ERROR, testError == null ? unknown : testError);
+        put.accept(RoundsTable.ROUND, (double) rounds);
+        put.accept(RoundsTable.STEP, (double) steps);
+        put.accept(RoundsTable.EPOCH, epochs);
+        put.accept(RoundsTable.TRAIN_LOSS, trainLoss);
+        put.accept(RoundsTable.SPREAD, spread);
+        put.accept(RoundsTable.WALL_SECONDS, seconds);
         put.accept(RoundsTable.IMAGES_PER_SECOND, imagesPerSecond);
         return values;
     }

@@ -1,5 +1,9 @@
 package org.quorumsgd.run;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a run has spent its wall time on since it began or last resumed, in seconds. The parts add up to the total.
  *
@@ -9,6 +13,7 @@ package org.quorumsgd.run;
  * @param exchanges the rest of the rounds, with their logging
  * @param checkpoints as far as they stop the steps
  * @param delivery saving, verifying and finally evaluating the model
+ * @param earlier the time of the rounds before the resumption, which is no part of the total; null if there are none
  */
 public record TimeParts(
         double total,
@@ -18,4 +23,7 @@ public record TimeParts(
         double exchanges,
         double evaluation,
         double checkpoints,
-        double delivery) {}
+        double delivery,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Double earlier) {}

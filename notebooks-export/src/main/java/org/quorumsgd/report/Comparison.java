@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,6 +22,14 @@ public record Comparison(List<ComparedRun> runs, List<Ranking> rankings, Verdict
 
     /** @param commands those that continue the runs' batch, if it has left any */
     public static Comparison of(List<ComparedRun> runs, @Nullable BatchCommands commands) {
+        return of(runs, commands, (group, members) -> group);
+    }
+
+    /** @param naming gives the name of a configuration, from its label and its runs */
+    private static Comparison of(
+            List<ComparedRun> runs,
+            @Nullable BatchCommands commands,
+            BiFunction<String, List<ComparedRun>, String> naming) {
         List<DataSet> sets = DataSet.of(runs);
         Map<String, Long> setsOfGroup = sets.stream()
                 .flatMap(set -> set.runs().stream().map(ComparedRun::group).distinct())
@@ -32,7 +41,9 @@ public record Comparison(List<ComparedRun> runs, List<Ranking> rankings, Verdict
             set.runs().stream()
                     .collect(Collectors.groupingBy(ComparedRun::group, LinkedHashMap::new, Collectors.toList()))
                     .forEach((name, members) -> groups.add(new SeedGroup(
-                            setsOfGroup.getOrDefault(name, 0L) > 1 ? name + " (" + number + ")" : name, members)));
+                            naming.apply(name, members)
+                                    + (setsOfGroup.getOrDefault(name, 0L) > 1 ? " (" + number + ")" : ""),
+                            members)));
             rankings.add(Ranking.of(sets.size() > 1 ? number + ": " + set.name() : "", groups, set));
         }
         boolean hasChanged = sets.stream().anyMatch(DataSet::isOutdated);
@@ -86,7 +97,16 @@ public record Comparison(List<ComparedRun> runs, List<Ranking> rankings, Verdict
                             : new ComparedRun(run.id(), group, run.status(), run.failure(), result));
         }
         runs.addAll(withoutFiles);
-        return of(runs, directories.size() == 1 ? RunFiles.commands(first) : null);
+        return of(
+                runs,
+                directories.size() == 1 ? RunFiles.commands(first) : null,
+                rows.isEmpty() ? Comparison::withOwnName : (group, members) -> group);
+    }
+
+    /** A run that was trained by itself is known by its id, unless that only adds a number or a date to its label. */
+    private static String withOwnName(String group, List<ComparedRun> members) {
+        String id = members.get(0).id();
+        return members.size() == 1 && !id.contains(group) ? id + " (" + group + ")" : group;
     }
 
     /** Returns the groups of all rankings, by their rank within each. */

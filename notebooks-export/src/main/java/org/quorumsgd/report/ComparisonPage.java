@@ -177,6 +177,9 @@ public final class ComparisonPage {
         json.put("rank", ranking.rank(index));
         json.put("duration", PageJson.rough(group.results(RunResult.SECONDS).mean()));
         json.put(
+                "epoch",
+                PageJson.number(group.results(RunResult.DELIVERED_EPOCH).mean()));
+        json.put(
                 "states",
                 group.runs().stream()
                         .collect(

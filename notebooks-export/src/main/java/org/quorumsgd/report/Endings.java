@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * How the runs of a comparison stand.
  *
  * @param counts by status; done, diverged and failed always
- * @param times when the first began and the last ended, in words
+ * @param times when the last ended and how long they trained, in words
  * @param early the runs that are not done, and why, the failed ones first
  */
 record Endings(Map<String, Integer> counts, String times, List<Early> early) {
@@ -74,8 +75,30 @@ record Endings(Map<String, Integer> counts, String times, List<Early> early) {
         if (begin.isEmpty() || end.isEmpty() || isUnderWay) {
             return begin.map(at -> "began " + CLOCK.format(at)).orElse("");
         }
-        return "finished " + CLOCK.format(end.get()) + ", took "
-                + Digits.duration(Duration.between(begin.get(), end.get()));
+        return "finished " + CLOCK.format(end.get()) + ", took " + Digits.duration(busy(runs));
+    }
+
+    /** Returns the time in which any run was training. */
+    private static Duration busy(List<RunResult> runs) {
+        record Span(Instant from, Instant to) {}
+        List<Span> spans = new ArrayList<>();
+        for (RunResult run : runs) {
+            Instant end = run.end();
+            double seconds = run.value(RunResult.TOTAL_SECONDS);
+            if (end != null) {
+                spans.add(new Span(Double.isNaN(seconds) ? run.start() : end.minusMillis((long) (1e3 * seconds)), end));
+            }
+        }
+        spans.sort(Comparator.comparing(Span::from));
+        Duration busy = Duration.ZERO;
+        Instant reached = Instant.MIN;
+        for (Span span : spans) {
+            if (span.to.isAfter(reached)) {
+                busy = busy.plus(Duration.between(span.from.isAfter(reached) ? span.from : reached, span.to));
+                reached = span.to;
+            }
+        }
+        return busy;
     }
 
     /** Returns a text such as {@code 14 done, 2 diverged, 0 failed}. */

@@ -16,11 +16,27 @@ public final class GroupNames {
     public static Map<Map<String, String>, String> of(List<RunFacts> runs) {
         Map<Map<String, String>, RunFacts> groups = new LinkedHashMap<>();
         runs.forEach(run -> groups.putIfAbsent(run.settings(), run));
-        List<String> keys = differing(List.copyOf(groups.keySet()));
+        List<Map<String, String>> all = List.copyOf(groups.keySet());
+        List<String> keys = stated(differing(all), all, runs);
         Map<Map<String, String>, String> names = new LinkedHashMap<>();
         Set<String> taken = new HashSet<>();
         groups.forEach((settings, first) -> names.put(settings, unlike(taken, name(settings, keys, first))));
         return names;
+    }
+
+    /** Leaves out the keys that Quorum has chosen in every run, if the others tell the same runs apart. */
+    private static List<String> stated(List<String> keys, List<Map<String, String>> settings, List<RunFacts> runs) {
+        List<String> stated = keys.stream()
+                .filter(key -> runs.stream().anyMatch(run -> run.settings().containsKey(key) && !run.hasChosen(key)))
+                .toList();
+        return kinds(stated, settings) == kinds(keys, settings) ? stated : keys;
+    }
+
+    private static long kinds(List<String> keys, List<Map<String, String>> settings) {
+        return settings.stream()
+                .map(each -> keys.stream().map(each::get).toList())
+                .distinct()
+                .count();
     }
 
     /** The name, or one made of it, that is added to those taken. */
@@ -67,6 +83,6 @@ public final class GroupNames {
 
     /** Hashes of commits and data are told apart by their first characters. */
     private static String shortened(String value) {
-        return value.length() > 32 ? value.substring(0, 12) + "…" : value;
+        return value.length() > 32 ? value.substring(0, 12) + "…" : value.replaceFirst("^(\\d+)\\.0$", "$1");
     }
 }

@@ -21,7 +21,7 @@ import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.Row;
 
 /** What the page's script reads, in the shape in which the tab's server sends it. Numbers are short; null is not measured or not finite. */
-final class PageJson {
+public final class PageJson {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .addModule(new SimpleModule()
                     .addSerializer(Double.class, new FiniteOrNull<>())
@@ -101,7 +101,7 @@ final class PageJson {
     }
 
     /** Single precision, as far as its range goes: a run that diverges leaves it. */
-    static @Nullable Number number(double value) {
+    public static @Nullable Number number(double value) {
         if (!Double.isFinite(value)) {
             return null;
         }

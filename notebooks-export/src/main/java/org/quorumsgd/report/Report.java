@@ -9,6 +9,11 @@ public sealed interface Report permits RunReport, ComparisonReport, SimulationRe
     /** Its name in the directory of a run or a batch. */
     String FILE = "report.html";
 
+    /** Returns the path of a directory's report, as a user would type it. */
+    static String pathIn(Directory directory) {
+        return directory.path().replaceFirst("^file:/", "/") + "/" + FILE;
+    }
+
     /**
      * Reads the runs: one run gives its own report, several a comparison.
      *

@@ -13,6 +13,7 @@ import org.quorumsgd.report.page.AlarmRules;
 import org.quorumsgd.report.page.KeptRounds;
 import org.quorumsgd.report.page.LayerSeries;
 import org.quorumsgd.report.page.OwnSeries;
+import org.quorumsgd.report.page.TableRound;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.EvaluationReport;
@@ -57,17 +58,12 @@ record RunDetails(
 
     private static final int LAST = 30;
 
-    /** The measures of a round: every column that holds numbers. */
-    static final List<Column> MEASURES = RoundsTable.SCHEMA.columns().stream()
-            .filter(column -> column.type() != Column.Type.STRING)
-            .toList();
-
     static RunDetails read(RunFiles files, RunFacts facts) {
         Forecast forecast = files.forecast();
         Double given = forecast == null ? null : forecast.spreadBound();
         double bound = given == null ? Double.NaN : given;
         AlarmRules rules = new AlarmRules();
-        KeptRounds<TableRound> kept = new KeptRounds<>(MEASURES.size(), KEPT);
+        KeptRounds<TableRound> kept = new KeptRounds<>(TableRound.MEASURES.size(), KEPT);
         Deque<Row> last = new ArrayDeque<>();
         long[] logged = {0};
         files.forEach(RoundsTable.SCHEMA, row -> {
@@ -164,34 +160,5 @@ record RunDetails(
             }
         }
         return Double.NaN;
-    }
-
-    private static final class TableRound implements KeptRounds.Round {
-        private final Row row;
-        private final int measured;
-
-        TableRound(Row row) {
-            this.row = row;
-            this.measured = (int) MEASURES.stream().filter(row::isMeasured).count();
-        }
-
-        Row row() {
-            return row;
-        }
-
-        @Override
-        public long round() {
-            return row.whole(RoundsTable.ROUND);
-        }
-
-        @Override
-        public double value(int measure) {
-            return row.number(MEASURES.get(measure));
-        }
-
-        @Override
-        public int measured() {
-            return measured;
-        }
     }
 }

@@ -74,6 +74,11 @@ public record RunFacts(
                 : "1 - R²";
     }
 
+    /** Returns whether Quorum has chosen the value of a key. */
+    boolean hasChosen(String key) {
+        return manifest.choices().stream().anyMatch(choice -> choice.key().equals(key));
+    }
+
     /** Every key that has a value, by its whole name. */
     public Map<String, String> configuration() {
         return ConfigurationText.flat(manifest.configuration());

@@ -155,9 +155,17 @@ public final class RunFiles {
             checkComplete(manifest);
         }
         GateVerdict gate = orProblem(() -> GateVerdict.of(directory).orElse(null));
-        return manifest == null
-                ? null
-                : new RunFacts(directory.name(), directory, manifest, summary, Optional.ofNullable(gate));
+        if (manifest == null) {
+            return null;
+        }
+        // A resumed run has the summary of its interruption until it writes the next.
+        boolean isOutdated = summary != null
+                && (manifest.status() == RunStatus.RUNNING
+                        || (manifest.status() == RunStatus.FAILED
+                                && summary.status() != RunStatus.FAILED
+                                && summary.status() != RunStatus.DONE));
+        return new RunFacts(
+                directory.name(), directory, manifest, isOutdated ? null : summary, Optional.ofNullable(gate));
     }
 
     /** Null where the run did not ask for it. */

@@ -12,11 +12,13 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.report.page.Alarm;
+import org.quorumsgd.report.page.TableRound;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.LayersTable;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.Resumption;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
@@ -50,11 +52,16 @@ record RunReport(RunDetails run, String title) implements Report {
 
     private Map<String, @Nullable Object> json() throws IOException {
         Map<String, @Nullable Object> json =
-                PageJson.head(run.facts(), plannedRounds(), run.logged(), run::latest, RunDetails.MEASURES);
+                PageJson.head(run.facts(), plannedRounds(), run.logged(), run::latest, TableRound.MEASURES);
         json.put("name", title);
+        RunFacts facts = run.facts();
+        json.put(
+                "resumptions",
+                facts.manifest().resumptions().stream().map(Resumption::mark).toList());
+        WayOn.of(facts.status(), facts.id(), facts.directory().isInBatch()).ifPresent(text -> json.put("wayOn", text));
         json.put("configuration", ConfigurationText.hocon(run.facts().manifest().configuration()));
-        json.put("series", PageJson.columns(run.rounds(), RunDetails.MEASURES));
-        json.put("table", PageJson.columns(run.last(), RunDetails.MEASURES));
+        json.put("series", PageJson.columns(run.rounds(), TableRound.MEASURES));
+        json.put("table", PageJson.columns(run.last(), TableRound.MEASURES));
         json.put("own", run.own().json());
         json.put("perAgent", perAgent());
         json.put("perLayer", run.layerSeries().json());
@@ -65,7 +72,7 @@ record RunReport(RunDetails run, String title) implements Report {
         if (summary != null && summary.implicitMomentum() != null) {
             json.put("implicitMomentum", PageJson.number(summary.implicitMomentum()));
         }
-        if (summary != null && run.facts().manifest().status() != RunStatus.RUNNING) {
+        if (summary != null) {
             json.put("summary", summary.forPage());
         }
         EvaluationReport evaluation = run.evaluation();

@@ -19,6 +19,7 @@ import org.quorumsgd.run.MetricsTable;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.Summary;
+import org.quorumsgd.run.TimeParts;
 
 /**
  * What a comparison keeps of a run's files. It is small, because a batch may have thousands of runs.
@@ -48,6 +49,11 @@ public record RunResult(
         List<Row> ends) {
     /** The key of the wall time of a run that has ended. */
     static final String SECONDS = "seconds";
+
+    /** The same with its start and delivery. Of a resumed run, it is the time of all parts without the pauses between them. */
+    static final String TOTAL_SECONDS = "total_seconds";
+
+    static final String DELIVERED_EPOCH = "delivered_epoch";
 
     private static final List<Key<?>> OF_THE_LOSS = List.of(
             Keys.MODEL_LOSS,
@@ -112,6 +118,13 @@ public record RunResult(
             }
         }
         values.put(SECONDS, summary.seconds());
+        TimeParts time = summary.time();
+        if (time != null) {
+            values.put(TOTAL_SECONDS, time.total() + Objects.requireNonNullElse(time.earlier(), 0.0));
+        }
+        if (summary.delivered() != null && summary.delivered().best()) {
+            values.put(DELIVERED_EPOCH, summary.delivered().epoch());
+        }
         summary.validationMeasures().forEach((key, value) -> values.putIfAbsent("validation_" + key, value));
         summary.testMeasures().forEach((key, value) -> values.putIfAbsent("test_" + key, value));
         long delivered = summary.delivered() == null

@@ -90,6 +90,9 @@ final class SimulationFigures {
                 "densities", new Drawing(columns * PANEL_WIDTH, LEGEND_HEIGHT + rows * PANEL_HEIGHT, graphics -> {
                     int x = 60;
                     for (Map.Entry<String, Color> name : LEGEND.entrySet()) {
+                        if (name.getKey().equals("smoothed loss") && !hasSmoothedLoss()) {
+                            continue;
+                        }
                         graphics.setColor(name.getValue());
                         graphics.fillRect(x, 14, 26, 3);
                         graphics.setColor(Panel.INK);
@@ -107,6 +110,10 @@ final class SimulationFigures {
                                         PANEL_HEIGHT - 12);
                     }
                 })));
+    }
+
+    private boolean hasSmoothedLoss() {
+        return run.landscape().stream().anyMatch(row -> Double.isFinite(row.number(LandscapeTable.SMOOTHED)));
     }
 
     private static Panel add(Panel panel, Map<String, Curve> curves) {
@@ -134,7 +141,7 @@ final class SimulationFigures {
     private void maps() {
         List<LossMap> losses = new ArrayList<>();
         losses.add(new LossMap("loss", run.landscape(), LandscapeTable.LOSS, List.of()));
-        if (run.landscape().stream().anyMatch(row -> Double.isFinite(row.number(LandscapeTable.SMOOTHED)))) {
+        if (hasSmoothedLoss()) {
             losses.add(new LossMap("smoothed loss", run.landscape(), LandscapeTable.SMOOTHED, List.of()));
         }
         figures.add(maps("landscape", losses));

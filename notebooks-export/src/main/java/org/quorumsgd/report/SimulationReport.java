@@ -82,7 +82,7 @@ record SimulationReport(SimulationDetails run) implements Report {
         StringBuilder html =
                 new StringBuilder("<table><thead><tr><th>gain k</th><th>loss of the quorum at the start</th>"
                         + "<th>at the end</th><th>its deviation</th><th>spread of the agents at the end</th>"
-                        + "<th>in theory, on a flat loss</th></tr></thead><tbody>\n");
+                        + "<th>in theory, on a flat loss</th><th>diverged</th></tr></thead><tbody>\n");
         for (List<Row> rows : run.curves().values()) {
             Row last = rows.get(rows.size() - 1);
             html.append("<tr>")
@@ -92,14 +92,20 @@ record SimulationReport(SimulationDetails run) implements Report {
                     .append(cell(last, CurvesTable.LOSS_DEVIATION))
                     .append(cell(last, CurvesTable.SPREAD))
                     .append(cell(last, CurvesTable.SPREAD_THEORY))
+                    .append("<td>"
+                            + (last.isMeasured(CurvesTable.DIVERGED_SHARE)
+                                    ? Math.round(100 * last.number(CurvesTable.DIVERGED_SHARE)) + " %"
+                                    : "–")
+                            + "</td>")
                     .append("</tr>\n");
         }
         return html.append("</tbody></table>").toString();
     }
 
-    /** Four digits, or a dash where nothing was measured. */
+    /** Four digits, or a dash where nothing was measured or a simulation has diverged. */
     private static String cell(Row row, Column column) {
-        String text = row.isMeasured(column) ? String.format(Locale.ROOT, "%.4g", row.number(column)) : "–";
+        String text =
+                Double.isFinite(row.number(column)) ? String.format(Locale.ROOT, "%.4g", row.number(column)) : "–";
         return "<td>" + text + "</td>";
     }
 

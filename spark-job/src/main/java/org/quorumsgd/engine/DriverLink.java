@@ -2,17 +2,21 @@ package org.quorumsgd.engine;
 
 import java.io.IOException;
 import java.io.Serializable;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.spark.SparkContext;
+import org.apache.spark.TaskContext;
 import org.apache.spark.api.plugin.DriverPlugin;
 import org.apache.spark.api.plugin.ExecutorPlugin;
 import org.apache.spark.api.plugin.PluginContext;
 import org.apache.spark.api.plugin.SparkPlugin;
 import org.apache.spark.scheduler.SparkListenerEvent;
+import org.apache.spark.status.api.v1.TaskData;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.platform.compat.Seqs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +31,9 @@ public final class DriverLink implements SparkPlugin {
     private record Line(String text) implements Serializable {}
 
     private record Warning(String run, String text) implements Serializable {}
+
+    /** Asks why the newest failed task of a stage has failed. */
+    private record WhyFailed(int stage, int attempt) implements Serializable {}
 
     private enum Question {
         ARE_RUNS_TO_STOP
@@ -101,7 +108,7 @@ public final class DriverLink implements SparkPlugin {
 
     private static void refresh() {
         if (!stops && System.nanoTime() - lastAsked > ASK_EVERY_NANOS) {
-            stops = ask(Question.ARE_RUNS_TO_STOP);
+            stops = Boolean.TRUE.equals(ask(Question.ARE_RUNS_TO_STOP));
             leaves = Decommissioning.hasBegunHere();
             lastAsked = System.nanoTime();
         }
@@ -112,13 +119,34 @@ public final class DriverLink implements SparkPlugin {
         ask(Question.ARE_RUNS_TO_STOP);
     }
 
-    private static boolean ask(Serializable question) {
+    /** In a task that Spark repeats: returns in one line what has ended the attempt before. */
+    public static String whyRepeated() {
+        TaskContext task = TaskContext.get();
+        return ask(new WhyFailed(task.stageId(), task.stageAttemptNumber())) instanceof String why
+                ? why
+                : "The run's executor is lost, or its task has failed";
+    }
+
+    private static @Nullable String answer(SparkContext context, WhyFailed question) {
+        return Seqs.list(context.statusStore().taskList(question.stage, question.attempt, Integer.MAX_VALUE)).stream()
+                .filter(task -> task.errorMessage().isDefined())
+                .max(Comparator.comparingLong(TaskData::taskId))
+                .map(task -> {
+                    String error = task.errorMessage().get().lines().findFirst().orElse("");
+                    return "Executor " + task.executorId() + " on " + task.host()
+                            + (error.startsWith("ExecutorLostFailure") ? " is lost (" : " has failed (")
+                            + error.replaceFirst("^ExecutorLostFailure .*? Reason: ", "") + ")";
+                })
+                .orElse(null);
+    }
+
+    private static @Nullable Object ask(Serializable question) {
         PluginContext driver = executor;
         try {
-            return driver != null && Boolean.TRUE.equals(driver.ask(question));
+            return driver == null ? null : driver.ask(question);
         } catch (Exception e) { // Spark's are checked but not declared; an executor without a driver ends by itself
             LOG.debug("The driver does not answer", e);
-            return false;
+            return null;
         }
     }
 
@@ -141,6 +169,8 @@ public final class DriverLink implements SparkPlugin {
                     reader.accept(line.text);
                 } else if (message instanceof Warning warning) {
                     warned.accept(warning.run, warning.text);
+                } else if (message instanceof WhyFailed question && context != null) {
+                    return answer(context, question);
                 }
                 return message == Question.ARE_RUNS_TO_STOP ? stopping.getAsBoolean() : null;
             }

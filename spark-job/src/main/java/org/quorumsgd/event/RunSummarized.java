@@ -5,7 +5,7 @@ import java.io.Serializable;
 import org.apache.spark.scheduler.SparkListenerEvent;
 
 /**
- * The results of a run that is done, posted just before {@link RunEnded}.
+ * The results of a run that has ended in any way but a failure, posted just before {@link RunEnded}.
  *
  * @param summary the text of {@code summary.json}
  * @param evaluation the text of {@code evaluation.json}; empty if the run has none

@@ -230,7 +230,7 @@ public final class Checkpoints {
     }
 
     /** All rows of a table up to a checkpoint. */
-    List<Row> rows(Checkpoint checkpoint, TableSchema schema) throws IOException {
+    public List<Row> rows(Checkpoint checkpoint, TableSchema schema) throws IOException {
         List<Row> rows = new ArrayList<>();
         for (String name : checkpoint.rowsOf(schema).keySet()) {
             Path file = new Path(rowsDirectory(), name);

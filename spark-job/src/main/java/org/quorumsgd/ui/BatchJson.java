@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Json;
 import org.quorumsgd.run.RoundsTable;
 
@@ -27,7 +26,8 @@ final class BatchJson {
                 "withdrawn",
                 ofStatus(runs, Withdrawals.STATUS).map(RunRow::runId).toList());
         double done = runs.stream()
-                        .filter(run -> !isInner(run))
+                        .filter(run -> run.outerId().equals(run.runId())
+                                && !run.origin().kept())
                         .mapToDouble(BatchJson::share)
                         .sum()
                 / Math.max(1, batch.toDo());
@@ -52,11 +52,6 @@ final class BatchJson {
             json.put("secondsLeft", seconds * (1 - share) / share);
         }
         return json;
-    }
-
-    /** Returns whether it is a part of the final training of another run. */
-    private static boolean isInner(RunRow run) {
-        return run.runId().endsWith("." + DeliveredModel.FINAL) || run.runId().endsWith("." + DeliveredModel.TUNING);
     }
 
     /** Returns the share of its rounds that a run has behind it, which is 1 if it has ended in any way. */

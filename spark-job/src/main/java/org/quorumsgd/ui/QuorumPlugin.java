@@ -1,6 +1,7 @@
 package org.quorumsgd.ui;
 
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
@@ -11,6 +12,7 @@ import org.apache.spark.api.plugin.PluginContext;
 import org.apache.spark.api.plugin.SparkPlugin;
 import org.apache.spark.util.kvstore.KVStore;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.platform.compat.Seqs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,23 @@ public final class QuorumPlugin implements SparkPlugin {
                 .setIfMissing("spark.metrics.namespace", "quorum")
                 .setIfMissing(PROMETHEUS + "class", "org.apache.spark.metrics.sink.PrometheusServlet")
                 .setIfMissing(PROMETHEUS + "path", "/metrics/prometheus");
+    }
+
+    /** Lets open pages fetch the final state of a context that is about to stop. It returns at once if none is open. */
+    public static void awaitOpenPages(SparkContext context) {
+        if (context.ui().isDefined()
+                && !context.isStopped()
+                && Seqs.list(context.ui().get().getTabs()).stream()
+                        .anyMatch(tab -> tab instanceof QuorumTab ours && ours.isWatched())) {
+            try {
+                context.listenerBus().waitUntilEmpty();
+                Thread.sleep(2 * TabData.POLL.toMillis());
+            } catch (TimeoutException e) {
+                LOG.debug("The tab is behind its events", e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     @Override

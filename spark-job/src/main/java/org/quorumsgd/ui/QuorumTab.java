@@ -2,6 +2,7 @@ package org.quorumsgd.ui;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.spark.ui.SparkUI;
 import org.apache.spark.ui.SparkUITab;
 import org.quorumsgd.platform.compat.SparkWeb;
@@ -18,11 +19,13 @@ final class QuorumTab extends SparkUITab {
 
     private final Source source;
     private final RunReader reader;
+    private final TabData data;
 
-    private QuorumTab(SparkUI ui, Source source, RunReader reader) {
+    private QuorumTab(SparkUI ui, Source source, RunReader reader, TabData data) {
         super(ui, "quorum");
         this.source = source;
         this.reader = reader;
+        this.data = data;
         SparkWeb.attachPage(this, "", "Quorum", root -> frame(reader.batch().isPresent() ? "batch" : "start", root));
         SparkWeb.attachPage(this, "runs", "Quorum runs", root -> frame("runs", root));
         SparkWeb.attachPage(this, "run", "Quorum run", root -> frame("run", root));
@@ -32,9 +35,14 @@ final class QuorumTab extends SparkUITab {
     static void install(SparkUI ui, Source source) {
         RunReader reader = new RunReader(
                 ui.store().store(), source == Source.LIVE ? Withdrawals.UNKNOWN : Withdrawals.of(ui.conf()));
+        TabData data = new TabData(reader);
         // This comes first, so that there is no tab if it fails.
-        SparkWeb.attachResource(ui, DATA, new TabData(reader));
-        ui.attachTab(new QuorumTab(ui, source, reader));
+        SparkWeb.attachResource(ui, DATA, data);
+        ui.attachTab(new QuorumTab(ui, source, reader, data));
+    }
+
+    boolean isWatched() {
+        return data.isWatched();
     }
 
     @Override
@@ -44,16 +52,16 @@ final class QuorumTab extends SparkUITab {
 
     /** A frame without content of its own: the script fills it, and writes whatever users have named as text. */
     private String frame(String page, String root) {
-        String data = root + DATA + "/";
+        String base = root + DATA + "/";
         List<String> own = switch (page) {
             case "batch" -> List.of("batch.css", "sweep.js", "batch.js");
             case "run" -> List.of("strip.js", "run.js");
             default -> List.of("runs.js");
         };
-        String files = own.stream()
+        String files = Stream.concat(own.stream(), Stream.of("history.js").filter(any -> source == Source.EVENT_LOG))
                 .map(file -> file.endsWith(".css")
-                        ? "<link rel=\"stylesheet\" href=\"" + escape(data) + file + "\">"
-                        : "<script src=\"" + escape(data) + file + "\"></script>")
+                        ? "<link rel=\"stylesheet\" href=\"" + escape(base) + file + "\">"
+                        : "<script src=\"" + escape(base) + file + "\"></script>")
                 .collect(Collectors.joining());
         return """
                     <link rel="stylesheet" href="%1$suPlot.min.css"><link rel="stylesheet" href="%1$squorum.css"><link rel="stylesheet" href="%1$stab.css">
@@ -61,7 +69,7 @@ final class QuorumTab extends SparkUITab {
                     <noscript>The Quorum tab draws with JavaScript.</noscript>
                     <script src="%1$suPlot.iife.min.js"></script><script src="%1$squorum.js"></script><script src="%1$schart.js"></script>%5$s<script src="%1$stab.js"></script>
                     """.formatted(
-                        escape(data),
+                        escape(base),
                         page,
                         escape(root),
                         source == Source.LIVE,

@@ -12,7 +12,7 @@ import org.quorumsgd.run.Summary;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The results of a finished run in Spark's store. They have a row of their own because they are large and written once. */
+/** The results of an ended run in Spark's store. They have a row of their own because they are large and written once. */
 record ResultRow(String runId, String summary, String evaluation) {
     private static final Logger LOG = LoggerFactory.getLogger(ResultRow.class);
 

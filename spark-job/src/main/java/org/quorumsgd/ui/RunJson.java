@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.report.PageJson;
+import org.quorumsgd.report.WayOn;
 import org.quorumsgd.report.page.Alarm;
 import org.quorumsgd.report.page.KeptRounds;
 import org.quorumsgd.report.page.LayerSeries;
@@ -42,6 +44,9 @@ final class RunJson {
         Map<String, Object> json = head(run);
         Optional<ResultRow> result = reader.result(run);
         json.put("configuration", run.configuration());
+        json.put("report", run.origin().report());
+        json.put("resumptions", run.origin().resumptions());
+        WayOn.of(run.status(), run.outerId(), reader.batch().isPresent()).ifPresent(text -> json.put("wayOn", text));
         json.put("warnings", reader.warnings(run));
         result.flatMap(ResultRow::readSummary).ifPresent(summary -> json.put("summary", summary.forPage()));
         result.flatMap(ResultRow::readEvaluation).ifPresent(report -> json.put("evaluation", report.forPage()));
@@ -79,7 +84,8 @@ final class RunJson {
         for (Column measure : Measures.ALL) {
             double value = run.latest(measure);
             if (!Double.isNaN(value)) {
-                latest.put(measure.name(), number(measure, value));
+                // As in a report, so that both round alike.
+                latest.put(measure.name(), Measures.isWhole(measure) ? number(measure, value) : PageJson.number(value));
             }
         }
         json.put("latest", latest);

@@ -172,21 +172,38 @@ final class RunListener extends SparkListener {
             return;
         }
         Known before = runs.get(id);
-        if (before != null && before.run.isPaused()) {
-            change(before, before.run.goingOn());
-            return;
-        }
-        if (before != null) {
-            retained.remove(before);
-            delete(before.kept.rows());
-            write(new WarningsRow(id, List.of()));
-        }
         RunRow run = RunRow.of(started, before == null ? runs.size() : before.run.order());
         int capacity = Math.min(RUN_CAPACITY, APPLICATION_CAPACITY / Math.min(RETAINED_RUNS, run.order() + 1));
         Known known = new Known(run, capacity);
+        if (before != null) {
+            retained.remove(before);
+            takeOver(before, known, started);
+        }
         runs.put(id, known);
         runs.values().forEach(other -> delete(other.kept.shrinkTo(capacity)));
-        change(known, run);
+        change(known, known.run);
+    }
+
+    /** A run that goes on keeps its warnings, and its rounds up to the checkpoint. */
+    private void takeOver(Known before, Known known, RunStarted started) {
+        String id = started.runId();
+        boolean continues = before.run.isContinuedBy(started);
+        long last = started.origin().resumptions().isEmpty()
+                ? Long.MAX_VALUE
+                : started.origin().lastRound();
+        if (continues) {
+            known.warnings.addAll(before.warnings);
+            known.run = known.run.withBound(before.run.spreadBound());
+        }
+        for (RoundRow row : before.kept.rows()) {
+            if (continues && row.round() <= last) {
+                add(known, row, before.run.hosts());
+            } else {
+                delete(List.of(row));
+            }
+        }
+        write(new WarningsRow(id, List.copyOf(known.warnings)));
+        write(new ResultRow(id, "", ""));
     }
 
     /** Of a run that is no longer retained, the line in the list of runs and the warnings are left. */
@@ -216,9 +233,20 @@ final class RunListener extends SparkListener {
         RoundTimes times = known.clock.split(event.round(), RoundRow.computeSeconds(event));
         RoundRow row = RoundRow.of(event, known.clock.jobOf(event.round()), times);
         write(row);
+        List<Alarm> changes = add(known, row, RoundRow.hosts(event));
+        change(known, known.run);
+        if (row.round() > known.run.origin().lastRound()) { // the application that has trained a round has told of it
+            changes.forEach(alarm -> watcher.changed(known.run, alarm));
+        }
+    }
+
+    /** Returns the alarms that begin or end with the round. */
+    private List<Alarm> add(Known known, RoundRow row, List<String> hosts) {
         delete(known.kept.add(row));
-        change(known, known.run.after(row, RoundRow.hosts(event)));
-        tell(known, known.rules.completed(row, known.run.agents(), known.run.spreadBound()));
+        known.run = known.run.after(row, hosts);
+        List<Alarm> changes = known.rules.completed(row, known.run.agents(), known.run.spreadBound());
+        known.run = changes.isEmpty() ? known.run : known.run.with(known.rules.alarms());
+        return changes;
     }
 
     private void tell(Known known, List<Alarm> changes) {
@@ -231,7 +259,9 @@ final class RunListener extends SparkListener {
     private void change(Known known, RunRow run) {
         known.run = run;
         write(run);
-        watcher.changed(run);
+        if (!run.origin().kept()) {
+            watcher.changed(run);
+        }
     }
 
     private void write(Object row) {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.apache.spark.util.kvstore.KVStore;
 import org.apache.spark.util.kvstore.KVStoreIterator;
@@ -33,11 +32,9 @@ record RunReader(KVStore store, Withdrawals withdrawals) {
         return run -> withdrawals.appliedTo(run, night);
     }
 
-    /** Returns the results of a run that is done. */
+    /** Returns the results of a run that has ended. */
     Optional<ResultRow> result(RunRow run) {
-        return Set.of("done", Withdrawals.STATUS).contains(run.status())
-                ? row(ResultRow.class, run.runId())
-                : Optional.empty();
+        return run.status().equals(RunRow.RUNNING) ? Optional.empty() : row(ResultRow.class, run.runId());
     }
 
     List<String> warnings(RunRow run) {

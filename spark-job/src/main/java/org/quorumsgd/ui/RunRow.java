@@ -9,6 +9,7 @@ import org.quorumsgd.event.RunForecast;
 import org.quorumsgd.event.RunStarted;
 import org.quorumsgd.report.page.Alarm;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Summary;
 
 /**
@@ -41,13 +42,15 @@ record RunRow(
         double[] latest,
         double spreadBound,
         List<Alarm> alarms,
-        List<String> hosts) {
+        List<String> hosts,
+        RunStarted.Origin origin) {
     static final String RUNNING = "running";
 
     /** A store written by an earlier version has fewer fields. */
     RunRow {
         alarms = alarms == null ? List.of() : List.copyOf(alarms);
         hosts = hosts == null ? List.of() : List.copyOf(hosts);
+        origin = Objects.requireNonNullElse(origin, RunStarted.Origin.UNKNOWN);
     }
 
     static RunRow of(RunStarted event, int order) {
@@ -68,7 +71,8 @@ record RunRow(
                 new double[0],
                 0,
                 List.of(),
-                List.of());
+                List.of(),
+                event.origin());
     }
 
     RunRow after(RoundRow round, List<String> newestHosts) {
@@ -93,12 +97,16 @@ record RunRow(
                 newest,
                 spreadBound,
                 alarms,
-                newestHosts.isEmpty() || newestHosts.equals(hosts) ? hosts : newestHosts);
+                newestHosts.isEmpty() || newestHosts.equals(hosts) ? hosts : newestHosts,
+                origin);
     }
 
     RunRow with(RunForecast forecast) {
-        double bound = forecast.spreadBound() > 0 ? forecast.spreadBound() : 0;
-        return with(bound, alarms, status, failure, endMillis);
+        return withBound(forecast.spreadBound());
+    }
+
+    RunRow withBound(double bound) {
+        return with(bound > 0 ? bound : 0, alarms, status, failure, endMillis);
     }
 
     /** Replaces the newest values by those of the whole run and of its delivered model. */
@@ -122,7 +130,8 @@ record RunRow(
                 values,
                 spreadBound,
                 alarms,
-                hosts);
+                hosts,
+                origin);
     }
 
     RunRow with(List<Alarm> newest) {
@@ -134,8 +143,10 @@ record RunRow(
         return status.equals("interrupted");
     }
 
-    RunRow goingOn() {
-        return with(spreadBound, alarms, RUNNING, "", 0);
+    /** Returns whether an event continues this run, and does not begin another with its id. Logs of earlier versions tell that only of a pause. */
+    boolean isContinuedBy(RunStarted event) {
+        return startMillis == event.startMillis()
+                && (isPaused() || !event.origin().resumptions().isEmpty());
     }
 
     RunRow ended(RunEnded event) {
@@ -160,7 +171,13 @@ record RunRow(
                 latest,
                 bound,
                 newAlarms,
-                hosts);
+                hosts,
+                origin);
+    }
+
+    /** Returns the id of the run whose final training this is a part of, or else its own. */
+    String outerId() {
+        return runId.replaceFirst("\\.(" + DeliveredModel.FINAL + "|" + DeliveredModel.TUNING + ")$", "");
     }
 
     @KVIndex

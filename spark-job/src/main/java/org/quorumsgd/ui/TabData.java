@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,15 +23,24 @@ import org.quorumsgd.report.page.PageFile;
  * for static files looks where Spark was loaded from, not in the job's jar.
  */
 final class TabData implements WebResource {
+    /** The pause between two requests of a live page, as in quorum.js. */
+    static final Duration POLL = Duration.ofSeconds(2);
+
     private static final int MAX_POINTS = RunListener.RUN_CAPACITY;
     private static final int USUAL_POINTS = 300;
 
-    private static final Set<String> TAB_FILES = Set.of("/tab.js", "/tab.css");
+    private static final Set<String> TAB_FILES = Set.of("/tab.js", "/history.js", "/tab.css");
 
     private final RunReader reader;
+    private volatile Instant lastAsked = Instant.EPOCH;
 
     TabData(RunReader reader) {
         this.reader = reader;
+    }
+
+    /** Returns whether a page is open. A browser may let one in the background ask only once a minute, and that one does not count. */
+    boolean isWatched() {
+        return lastAsked.isAfter(Instant.now().minus(POLL.multipliedBy(3)));
     }
 
     @Override
@@ -39,6 +50,7 @@ final class TabData implements WebResource {
         if (isFile(path)) {
             return file(path.substring(1));
         }
+        lastAsked = Instant.now();
         if (path.equals("/runs.json")) {
             StringWriter json = new StringWriter();
             RunJson.writeRuns(json, reader.runs(), reader.batch().map(BatchRow::batchId));
@@ -90,15 +102,17 @@ final class TabData implements WebResource {
                 || (path.startsWith("/") && PageFile.named(path.substring(1)).isPresent());
     }
 
-    /** Leaves out indentation and comments, which are several kilobytes of each page. */
     private static Answer file(String name) throws IOException {
         Optional<PageFile> page = PageFile.named(name);
-        try (InputStream file = page.isPresent() ? page.get().open() : TabData.class.getResourceAsStream(name)) {
-            String text = new String(Objects.requireNonNull(file, name).readAllBytes(), StandardCharsets.UTF_8);
-            return answer(
-                    HTTP_OK,
-                    name.endsWith(".css") ? "text/css" : "text/javascript",
-                    text.replaceAll("(?m)^ +", "").replaceAll("(?ms)^(/\\*[*\\s].*?\\*/|// [^\\n]*)\\n", ""));
+        return answer(
+                HTTP_OK,
+                name.endsWith(".css") ? "text/css" : "text/javascript",
+                page.isPresent() ? page.get().text() : own(name));
+    }
+
+    private static String own(String name) throws IOException {
+        try (InputStream file = Objects.requireNonNull(TabData.class.getResourceAsStream(name), name)) {
+            return PageFile.compact(new String(file.readAllBytes(), StandardCharsets.UTF_8));
         }
     }
 

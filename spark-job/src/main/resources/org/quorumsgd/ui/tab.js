@@ -6,20 +6,24 @@
   const chosen = new URLSearchParams(location.search);
   const runAddress = run => `${root}/quorum/run/?id=${encodeURIComponent(run.id)}`;
 
+  /** Behind a proxy, an application that has ended answers with another page, and not with silence. */
+  function silence() {
+    throw Object.assign(new Error('The application does not answer.'), {isSilence: live === 'true'});
+  }
+
   async function get(path) {
-    const response = await fetch(`${root}/quorum-data/${path}`);
+    const response = await fetch(`${root}/quorum-data/${path}`).catch(silence);
     if (response.status === 204) return null;
-    if (!response.ok) throw new Error(response.status === 404 ? 'No such run in this application' : `Status ${response.status}`);
-    return response.json();
+    if (response.status === 404 && !response.redirected) throw new Error('No such run in this application');
+    return response.json().catch(silence);
   }
 
   let modelFiles;
 
-  /** Only the page of a run that is done has a section about its model, so only that page loads the section's files. */
+  /** Only the page of a run that has ended has a section about its model, so only that page loads the section's files. */
   async function withModelFiles(run) {
     if (page !== 'run' || !run?.summary) return run;
-    const load = (tag, attributes) => new Promise((onload, failed) =>
-      document.head.append(Quorum.el(tag, {...attributes, onload, onerror: () => failed(new TypeError())})));
+    const load = (tag, attributes) => new Promise((onload, onerror) => document.head.append(Quorum.el(tag, {...attributes, onload, onerror}))).catch(silence);
     modelFiles ??= Promise.all([load('script', {src: `${root}/quorum-data/model.js`}), load('link', {rel: 'stylesheet', href: `${root}/quorum-data/model.css`})]);
     await modelFiles;
     return run;
@@ -40,6 +44,7 @@
     runs: () => get('runs.json').then(withBatch),
     run: (id, query) => get('run.json?' + new URLSearchParams({id, ...query})).then(withModelFiles),
     state: run => (run.status === 'running' && live !== 'true' ? 'log ends early' : run.status),
+    shown: run => live === 'true' || LaterApplications.linkTo(run),
     links: {
       run: runAddress,
       batch: () => `${root}/quorum/`,

@@ -114,7 +114,8 @@ final class ModelReportIT {
                 .set("spark.driver.host", "127.0.0.1")
                 .set("spark.driver.bindAddress", "127.0.0.1")));
         try {
-            context.listenerBus().post(new RunStarted("run", "run", "qsgd", 2, 1, 10, "", 1));
+            context.listenerBus()
+                    .post(new RunStarted("run", "run", "qsgd", 2, 1, 10, "", 1, RunStarted.Origin.UNKNOWN));
             browser.open("http://127.0.0.1:" + context.ui().get().boundPort() + "/quorum/run/?id=run");
             browser.await("document.querySelector('#quorum-heading h2')");
             context.listenerBus()

@@ -11,6 +11,7 @@ import java.util.Map;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.apache.spark.util.JsonProtocol;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.run.Resumption;
 import org.quorumsgd.run.RoundsTable;
 
 /** An event that Spark cannot read back would break the History Server's page of the whole application. */
@@ -33,7 +34,16 @@ final class EventFormatTest {
     @Test
     void everyEventSurvivesTheEventLog() {
         for (SparkListenerEvent event : List.of(
-                new RunStarted("r", "a \"name\" <b>", "qsgd", 4, 361_610, 100, "agents = 4\n", 1),
+                new RunStarted(
+                        "r",
+                        "a \"name\" <b>",
+                        "qsgd",
+                        4,
+                        361_610,
+                        100,
+                        "agents = 4\n",
+                        1,
+                        new RunStarted.Origin("/r/report.html", List.of(new Resumption.Mark(2, 40, true)), false)),
                 new RunForecast("r", 12.5, 1.25, 12.5, 1, Double.NaN, 0.05, 0.16, 0.05, Double.POSITIVE_INFINITY),
                 ROUND,
                 RoundCompleted.of("r", RoundsTable.SCHEMA.row(), List.of(), List.of())

@@ -35,7 +35,16 @@ final class Rounds {
 
     private static RunStarted started(
             String id, String name, String algorithm, int agents, long rounds, String configuration) {
-        return new RunStarted(id, name, algorithm, agents, 1_000_000, rounds, configuration, 1_700_000_000_000L);
+        return new RunStarted(
+                id,
+                name,
+                algorithm,
+                agents,
+                1_000_000,
+                rounds,
+                configuration,
+                1_700_000_000_000L,
+                RunStarted.Origin.UNKNOWN);
     }
 
     static RoundCompleted round(String id, long round, int agents) {

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 
 /** A file of the page, none of which reads another: scripts and style sheets in the order in which a page names them. */
@@ -39,19 +40,17 @@ public enum PageFile {
         return Arrays.stream(values()).filter(each -> each.file.equals(file)).findFirst();
     }
 
-    public InputStream open() throws IOException {
-        InputStream in = PageFile.class.getResourceAsStream(file);
-        if (in == null) {
-            throw new IOException(file + " is not on the class path");
-        }
-        return in;
-    }
-
+    /** Returns it without indentation and comments, which would be several kilobytes of each page. */
     public String text() {
-        try (InputStream in = open()) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        try (InputStream in = Objects.requireNonNull(PageFile.class.getResourceAsStream(file), file)) {
+            return compact(new String(in.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Leaves the indentation and the comments out of a script or style sheet. */
+    public static String compact(String text) {
+        return text.replaceAll("(?m)^ +", "").replaceAll("(?ms)^(/\\*[*\\s].*?\\*/|// [^\\n]*)\\n", "");
     }
 }

@@ -124,6 +124,7 @@ const Batch = (() => {
         {key: 'result', label: metric.name, cell: row => this.resultText(row.sample)},
         {key: 'difference', label: 'difference', cell: row => this.differenceText(row)},
         {key: 'n', label: 'seeds', cell: row => seeds(row.group, row.n)},
+        ...(ranking.groups.some(group => group.epoch != null) ? [{key: 'epoch', label: 'delivered epoch', cell: row => format(row.epoch, 4)}] : []),
         {key: 'duration', label: 'time per run', cell: row => (row.duration == null ? '–' : duration(row.duration))},
         ...(nights?.dates.length > 1 ? [{key: 'change', label: `${nights.metric} by night`, cell: row => curve(row.nights, nights.dates, row.change)}] : []),
         {key: 'runs', label: 'runs', text: true, cell: row => this.runsOf(row.group)},
@@ -165,7 +166,7 @@ const Batch = (() => {
         const nights = this.nights?.results[group.label] ?? this.nights?.results[''] ?? [];
         return {
           group, sample, nights, difference, half, isBaseline: at === baseline, rank: group.rank, name: group.name, runs: group.name, result: sample?.mean, n: sample?.n ?? 0,
-          duration: group.duration, change: nights.at(-1) == null || nights.at(-2) == null ? null : nights.at(-1) / nights.at(-2),
+          duration: group.duration, epoch: group.epoch, change: nights.at(-1) == null || nights.at(-2) == null ? null : nights.at(-1) / nights.at(-2),
         };
       }).filter(row => wanted.every(word => row.name.toLowerCase().includes(word)));
       this.table.show(rows);
@@ -224,9 +225,8 @@ const Batch = (() => {
   const slots = new Map(); // the name of a chosen group -> the number of its colour
   const panels = []; // [{host, wanted, charts}]
   const rankings = new Map();
-  const chosen = {drawn: null, axis: null}; // drawn: the reader's slots, if there are any
+  const chosen = {drawn: null, axis: null, view: null}; // drawn: the reader's slots, if there are any
   let groups = [];
-  let range = null;
 
   const colourName = name => 'c' + slots.get(name) % COLOURS;
 
@@ -283,7 +283,7 @@ const Batch = (() => {
         if (!charts.has(chart)) charts.set(chart, new Chart(host, {...chart, log: chart.log || spansDecades(measured, chart)}, wanted.indexOf(chart)));
         const [x, ...lines] = uPlot.join(measured.map(group => {
           const {round, mean, low = mean, high = mean} = group.curves[chart.key];
-          return Charts.within(range, round.map(each => place(group.axes, axis, each)), mean, low, high);
+          return Charts.within(chosen.view, round.map(each => place(group.axes, axis, each)), mean, low, high);
         }));
         charts.get(chart).show(x, measured.map((group, at) => ({
           label: group.name, colour: colour(colourName(group.name)), values: lines[3 * at],
@@ -292,12 +292,12 @@ const Batch = (() => {
       }
     }
     parts.tools.style.display = axes.length ? '' : 'none';
-    changed(parts.axes, [axes, axis, range], () => [
+    changed(parts.axes, [axes, axis, chosen.view], () => [
       Charts.axisChoice(axes, axis, name => {
         chosen.axis = name;
         Charts.look(null);
       }),
-      el('button', {type: 'button', disabled: range ? null : '', onclick: () => Charts.look(null)}, 'zoom out')]);
+      el('button', {type: 'button', disabled: chosen.view ? null : '', onclick: () => Charts.look(null)}, 'zoom out')]);
   }
 
   /** Draws the charts that the page has left out. */
@@ -326,7 +326,7 @@ const Batch = (() => {
     main.append(parts.heading, parts.running, parts.answers, parts.sweep, parts.tools, parts.best, parts.ranking);
     panels.push({host: parts.best, wanted: [], charts: new Map()});
     Charts.follow(view => {
-      range = view;
+      chosen.view = view;
       draw();
     });
   }
@@ -334,7 +334,10 @@ const Batch = (() => {
   /** Shows new data. state: {isUnderWay, progress, note, withdrawn, report}, all of which only the tab has. */
   function show(data, state = {}) {
     document.title = `${data.title} - Quorum`;
-    if (!shown.size) remember('curves', chosen).drawn?.forEach(([name, slot]) => slots.set(name, slot));
+    if (!shown.size) {
+      remember('curves', chosen).drawn?.forEach(([name, slot]) => slots.set(name, slot));
+      if (chosen.view) Charts.look(chosen.view);
+    }
     changed(parts.heading, [data.title, data.ended, data.times, state.note], () => [
       el('h2', null, data.title), el('p', null, [data.ended, data.times, state.note].filter(Boolean).join('; '))]);
     changed(parts.running, state.progress, () => (state.progress ? progress(state.progress) : []));
@@ -352,7 +355,7 @@ const Batch = (() => {
       [...slots.keys()].filter(name => !wanted.includes(name)).forEach(name => slots.delete(name));
       wanted.forEach(choose);
     }
-    const keyOf = ranking => JSON.stringify([ranking.data, ranking.metric, data.nights?.dates]);
+    const keyOf = ranking => JSON.stringify([ranking.data, ranking.metric, data.nights?.dates, ranking.groups.some(group => group.epoch != null)]);
     const keys = data.rankings.map(keyOf);
     if (keys.join() !== [...rankings.keys()].join()) {
       rankings.clear();

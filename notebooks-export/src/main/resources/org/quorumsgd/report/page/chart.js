@@ -19,7 +19,7 @@ const Charts = (() => {
 
   function look(range) {
     view = range;
-    whenViewChanges();
+    whenViewChanges(view);
   }
 
   /** The new ends of the view after a key, in widths of the view from its beginning. */
@@ -100,9 +100,9 @@ const Charts = (() => {
 
     /**
      * series: [{label, colour, dash, values, low, high}], values over rounds, in a band where low and high are given; marks: [{from, to}],
-     * rounds to be seen; chosen: the round of the delivered model; over: what the horizontal axis is, where that is not the round.
+     * rounds to be seen; chosen: the round of the delivered model; joints: [{round, label}], where the run was resumed; over: what the horizontal axis is, where that is not the round.
      */
-    show(rounds, series, {marks = [], chosen = null, over = 'round'} = {}) {
+    show(rounds, series, {marks = [], chosen = null, joints = [], over = 'round'} = {}) {
       const lines = (all, x) => [x, ...all.map(s => s.label + s.colour + Boolean(s.low))].join();
       const far = isFar(series);
       const sameLines = this.series && this.far === far && lines(this.series, this.over) === lines(series, over);
@@ -111,7 +111,8 @@ const Charts = (() => {
       this.rounds = rounds;
       if (!view) this.whole = [rounds[0], rounds.at(-1)];
       this.marks = marks;
-      this.chosen = chosen;
+      this.lines = [...joints.map(joint => ({...joint, dashed: true})), ...(chosen == null ? [] : [{round: chosen, label: 'chosen model'}])];
+      if (!this.bars) this.plotted.ariaDescription = this.lines.map(({round, label}) => `${label} at round ${round}`).join(', ') || null;
       this.over = over;
       this.series = series;
       if (sameLines && this.plot) this.plot.setData(this.data());
@@ -152,7 +153,7 @@ const Charts = (() => {
         },
         legend: {show: !many},
         ...(many ? {focus: {alpha: .15}} : {}),
-        hooks: {drawClear: [u => this.mark(u)], draw: [u => this.markChosen(u)], setCursor: [u => many && this.name(u)], setSeries: [u => many && this.name(u)], setSelect: [u => {
+        hooks: {drawClear: [u => this.mark(u)], draw: [u => this.lines.forEach(line => this.markRound(u, line))], setCursor: [u => many && this.name(u)], setSeries: [u => many && this.name(u)], setSelect: [u => {
           if (u.select.width < 4) return;
           const range = [u.posToVal(u.select.left, 'x'), u.posToVal(u.select.left + u.select.width, 'x')];
           u.setSelect({left: 0, top: 0, width: 0, height: 0}, false);
@@ -181,15 +182,16 @@ const Charts = (() => {
       return 1 + this.series.length + 2 * band;
     }
 
-    /** Draws a labeled line at the round of the delivered model. */
-    markChosen({bbox: {left, top, width, height}, ctx, valToPos}) {
-      const x = this.chosen == null ? NaN : valToPos(this.chosen, 'x', true);
+    /** Draws a labeled line at a round. The labels of dashed ones stand lower. */
+    markRound({bbox: {left, top, width, height}, ctx, valToPos}, {round, label, dashed}) {
+      const x = valToPos(round, 'x', true);
       if (!(x >= left - 1 && x <= left + width + 1)) return;
       const side = x > left + width / 2 ? -1 : 1;
+      const pixel = devicePixelRatio;
       ctx.save();
-      Object.assign(ctx, {fillStyle: colour('text'), font: `${12 * devicePixelRatio}px system-ui`, textAlign: side > 0 ? 'left' : 'right', textBaseline: 'top'});
-      ctx.fillRect(x, top, devicePixelRatio, height);
-      ctx.fillText('chosen model', x + side * 5 * devicePixelRatio, top + 2);
+      Object.assign(ctx, {fillStyle: colour(dashed ? 'muted' : 'text'), font: `${12 * pixel}px system-ui`, textAlign: side > 0 ? 'left' : 'right', textBaseline: 'top'});
+      for (let y = 0; y < height; y += 6 * pixel) ctx.fillRect(x, top + y, pixel, Math.min(height - y, (dashed ? 3 : 6) * pixel));
+      ctx.fillText(label, x + side * 5 * pixel, top + (dashed ? 17 : 2) * pixel);
       ctx.restore();
     }
 
@@ -256,8 +258,8 @@ const Charts = (() => {
 
   /** `changed` is called with the part [from, to] that the charts are to show, null for all. */
   function follow(changed) {
-    whenViewChanges = () => changed(view);
+    whenViewChanges = changed;
   }
 
-  return {Chart, look, follow, within, axisChoice, smoothingChoice, COMPARISONS, COLOURS, AXES};
+  return {Chart, view: () => view, look, follow, within, axisChoice, smoothingChoice, COMPARISONS, COLOURS, AXES};
 })();

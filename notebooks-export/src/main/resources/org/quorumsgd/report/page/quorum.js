@@ -5,6 +5,7 @@
  *   id()            the run that the page is of; ids(): those to compare, none for the first ones
  *   runs()          a promise of {runs: [run without its rounds]}
  *   run(id, query)  a promise of a run, null where there is nothing new; query: {points, seen, from, to}
+ *   shown(run)      is told of the run that a page has drawn; may be left out
  *   state(run)      its status in words
  *   links           addresses, or null where there is none: run(run), runs(), comparison(runs); of(run): [[text, address, file name if it is one to keep]];
  *                   batch(), where runs() names one; job(number), left out where there are no jobs
@@ -128,7 +129,7 @@ const Quorum = (() => {
   class SortedTable {
     constructor(host, columns, label) {
       this.columns = columns;
-      this.order = null;
+      this.chosen = remember('order of ' + label, {key: null, sign: 1});
       this.most = Infinity; // rows that are shown, the first in their order
       this.head = el('tr', null, ...columns.map(column => el('th', {scope: 'col', class: column.text ? 'text' : null, 'data-key': column.key},
         el('button', {type: 'button', onclick: () => this.sort(column)}, column.label))));
@@ -137,18 +138,17 @@ const Quorum = (() => {
         el('table', {class: 'rows'}, el('thead', null, this.head), this.body)));
     }
 
-    sort(column) {
-      this.order = {column, sign: this.order?.column === column ? -this.order.sign : 1};
-      this.columns.forEach((each, at) => this.head.children[at].setAttribute('aria-sort',
-        each !== column ? 'none' : this.order.sign > 0 ? 'ascending' : 'descending'));
+    sort({key}) {
+      Object.assign(this.chosen, {key, sign: this.chosen.key === key ? -this.chosen.sign : 1});
       this.show(this.rows);
     }
 
     show(rows) {
       this.rows = rows;
       const sorted = [...rows];
-      if (this.order) {
-        const {column: {key}, sign} = this.order;
+      const {key, sign} = this.chosen;
+      if (key) {
+        this.columns.forEach((each, at) => this.head.children[at].setAttribute('aria-sort', each.key !== key ? 'none' : sign > 0 ? 'ascending' : 'descending'));
         sorted.sort((a, b) => (a[key] == null) - (b[key] == null) || sign * (a[key] > b[key] ? 1 : a[key] < b[key] ? -1 : 0));
       }
       this.body.replaceChildren(...sorted.slice(0, this.most).map(row => el('tr', null, ...this.columns.map(column =>
@@ -165,21 +165,26 @@ const Quorum = (() => {
 
   // ---- The clock
 
-  const trouble = el('p', {class: 'failure', role: 'alert'});
+  const trouble = el('p', {id: 'quorum-trouble', class: 'warning', role: 'alert'});
 
   function tell(error) {
     trouble.textContent = error.message;
     main.prepend(trouble);
   }
 
-  /** Calls again as long as there may be something new and the page is looked at. */
+  /** Calls again as long as there may be something new, also in the background: the application does not outlast its last state by much. */
   async function repeatedly(load) {
-    for (;;) {
+    for (let answered = Date.now(); ;) {
       try {
-        if (!document.hidden && !(await load())) return;
+        const goesOn = await load();
+        answered = Date.now();
         trouble.remove();
+        main.classList.remove('outdated');
+        if (!goesOn) return;
       } catch (error) {
-        tell(error instanceof TypeError ? new Error('The application no longer answers; it may have ended.') : error);
+        main.classList.toggle('outdated', Boolean(error.isSilence));
+        tell(error.isSilence ? new Error(`The application has ended, or no longer answers. This is its state of ${time(answered)}. `
+          + 'The History Server and the reports have the last one.') : error);
       }
       await new Promise(wake => setTimeout(wake, POLL_MILLIS));
     }
@@ -217,16 +222,20 @@ const Quorum = (() => {
     return node;
   }
 
-  /** Fills an object with what it held when the reader last left the page of this title. */
-  function remember(name, choices) {
-    const key = [location.pathname, document.title, name].join();
+  const remembered = new Map();
+
+  /** Returns the choices of this name: those that the reader has made here, now or before leaving the page, or else the usual ones. */
+  function remember(name, usual) {
+    const key = [location.pathname + location.search, document.title, name].join();
+    if (remembered.has(key)) return remembered.get(key);
+    remembered.set(key, usual);
     try {
-      Object.assign(choices, JSON.parse(sessionStorage.getItem(key)));
-      addEventListener('pagehide', () => sessionStorage.setItem(key, JSON.stringify(choices)));
+      Object.assign(usual, JSON.parse(sessionStorage.getItem(key)));
+      addEventListener('pagehide', () => sessionStorage.setItem(key, JSON.stringify(usual)));
     } catch {
       // A sandboxed frame has no storage.
     }
-    return choices;
+    return usual;
   }
 
   /** Runs the function that draws a page. */

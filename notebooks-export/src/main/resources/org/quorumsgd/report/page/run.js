@@ -6,7 +6,7 @@ const RunPage = (() => {
     main, el, colour, format, time, duration, valuesOf, clockOf, inWords, stateMark, titleOf, roundOf, allRounds, roundsPerSecond, progressBar, link, lasting,
     SortedTable, tiles, tell, repeatedly,
   } = Quorum;
-  const {Chart, look, within, smoothingChoice, COLOURS} = Charts;
+  const {Chart, view, look, within, smoothingChoice, COLOURS} = Charts;
 
   const measure = (key, label) => ({key, label});
   const varies = values => new Set(values.filter(value => value != null)).size > 1;
@@ -69,6 +69,8 @@ const RunPage = (() => {
   const lasted = alarm => (alarm.to == null ? `since round ${format(alarm.from)}`
     : alarm.to === alarm.from ? `in round ${format(alarm.from)}` : `in rounds ${format(alarm.from)} to ${format(alarm.to)}`);
 
+  const resumption = ({restart, atMillis, afterRound}) => `${restart ? 'Restarted' : 'Resumed'} ${time(atMillis)} after round ${format(afterRound)}.`;
+
   /** What went wrong; what lasts comes first. */
   const alarmList = run => el('ul', {class: 'alarms'}, ...[...run.alarms].sort((a, b) => (a.to != null) - (b.to != null)).map(alarm =>
     el('li', {class: alarm.to == null ? 'lasting' : null}, el('strong', null, `${alarm.kind} ${lasted(alarm)}`), ': ', alarm.text)));
@@ -84,7 +86,9 @@ const RunPage = (() => {
     return (gain > 0 || pull > 0) && run.logged >= 10 ? 'The agents are synchronized: their spread stays within its usual range.' : '';
   }
 
-  function timeParts({total, ...parts}) {
+  function timeParts({total: since, earlier = 0, ...ofThisPart}) {
+    const total = since + earlier;
+    const parts = {...ofThisPart, rounds_before_resuming: earlier};
     const shown = Object.entries(parts).map(([key, seconds], i) => ({
       seconds, style: `--part: var(--c${i})`, text: `${key.replaceAll('_', ' ')} ${seconds < 100 ? format(seconds, 2) + ' s' : duration(seconds)}`,
     })).filter(part => part.seconds > 0);
@@ -110,18 +114,19 @@ const RunPage = (() => {
     const rowsHost = parts.rows.appendChild(el('div'));
     let table = null;
     let seen = -1;
-    let view = null;
+    let summarized; // the seconds of the summary that is shown
 
     async function load(force) {
       const query = {points: Math.min(600, Math.max(200, main.clientWidth >> 1))};
-      if (!force) query.seen = seen;
-      if (view) [query.from, query.to] = view;
+      if (!force && seen >= 0) query.seen = seen;
+      if (view()) [query.from, query.to] = view();
       const run = await source.run(id, query);
       if (!run) return true;
-      seen = run.logged;
+      seen = run.status === 'running' ? run.logged : -1;
       describe(run);
       draw(run);
-      return source.live && run.status === 'running';
+      source.shown?.(run);
+      return source.live && ['running', 'interrupted'].includes(run.status); // a batch may continue it
     }
 
     function describe(run) {
@@ -130,17 +135,20 @@ const RunPage = (() => {
       parts.heading.replaceChildren(el('h2', null, titleOf(run), ' ', stateMark(run)));
       const round = clockOf(run) === 'none' ? '' : ` A round is ${run.agents} ${run.algorithm === 'dasgd' ? 'gradients' : 'commits'}.`;
       parts.words.replaceChildren(el('p', null, `${inWords(run)}.${round} Run ${run.id}, started ${time(run.startMillis)}.`),
-        run.status === 'running' && source.live ? el('p', {id: 'quorum-synchronization'}, synchronization(run)) : '');
-      parts.failure.replaceChildren(...(run.failure ? [el('p', {class: 'failure'}, run.failure)] : []),
+        run.resumptions.length ? el('p', {id: 'quorum-resumptions'}, run.resumptions.map(resumption).join(' ')) : '',
+        run.status === 'running' && source.live ? el('p', {id: 'quorum-synchronization'}, synchronization(run)) : '',
+        run.report && run.status !== 'failed' ? el('p', {id: 'quorum-report'}, run.status === 'running' ? 'Its report will be at ' : 'Its report is at ', run.report) : '');
+      parts.failure.replaceChildren(...(run.failure ? [el('p', {class: 'failure'}, run.failure)] : []), run.wayOn ? el('p', {id: 'quorum-way-on'}, run.wayOn) : '',
         ...(run.warnings ?? []).filter(text => text !== run.evaluation?.warning).map(text => el('p', {class: 'warning'}, text)));
       parts.alarms.replaceChildren(...(run.alarms.length ? [alarmList(run)] : []));
       parts.links.className = 'links';
       parts.links.replaceChildren(...source.links.of(run).map(([text, address, download]) => el('a', {href: address, download}, text)));
-      if (run.summary && !parts.outcome.childElementCount) {
-        parts.outcome.append(...DeliveredModel.outcome(run));
-        parts.model.append(...DeliveredModel.section(run));
+      if (run.summary?.seconds !== summarized) {
+        summarized = run.summary?.seconds;
+        parts.outcome.replaceChildren(...(run.summary ? DeliveredModel.outcome(run) : []));
+        parts.model.replaceChildren(...(run.summary ? DeliveredModel.section(run) : []));
+        parts.time.replaceChildren(...(run.summary?.time ? timeParts(run.summary.time) : []));
       }
-      if (run.summary?.time) parts.time.replaceChildren(...timeParts(run.summary.time));
       parts.progress.replaceChildren(progressBar(run));
       const sum = key => (rows[key] ?? []).reduce((total, value) => total + (value ?? 0), 0);
       const [compute, overhead] = [sum('slowest_agent_seconds'), sum('overhead_seconds')];
@@ -176,7 +184,8 @@ const RunPage = (() => {
 
     function draw(run) {
       const {series} = run;
-      reset.disabled = !view;
+      const joints = run.resumptions.map(({afterRound, restart}) => ({round: afterRound, label: restart ? 'restarted' : 'resumed'}));
+      reset.disabled = !view();
       for (const chart of CHARTS) {
         const present = chart.series.filter(s => !series[s.unless]).filter(s => s.of?.(run) != null || (series[s.key] ?? []).some(value => value != null && (!chart.log || value > 0)));
         if (!present.some(s => s.key) || (chart.needs && !series[chart.needs])) continue;
@@ -186,14 +195,14 @@ const RunPage = (() => {
           label: s.label, colour: colour('c' + (s.colour ?? chart.series.indexOf(s))), dash: s.dash,
           values: s.of ? series.round.map(() => s.of(run)) : series[s.key],
         })), {
-          marks: run.alarms.filter(alarm => chart.alarms?.includes(alarm.kind)),
+          joints, marks: run.alarms.filter(alarm => chart.alarms?.includes(alarm.kind)),
           chosen: chart.marksChoice && run.summary?.delivered?.best ? run.summary.delivered.round : null,
         });
       }
       const {perLayer} = run;
       if (perLayer.names.length > 1 && perLayer.spread.some(line => line.some(value => value > 0))) {
         if (!charts.has(LAYERS)) charts.set(LAYERS, new Chart(parts.charts, LAYERS, CHARTS.indexOf(LAYERS)));
-        const [x, ...lines] = within(view, perLayer.round, ...perLayer.spread);
+        const [x, ...lines] = within(view(), perLayer.round, ...perLayer.spread);
         charts.get(LAYERS).show(x, lines.map((values, at) => ({label: perLayer.names[at], colour: colour('c' + at % COLOURS), values})));
       }
       const nameOf = line => line.name.replace(/^(train|validation)_/, '');
@@ -201,11 +210,11 @@ const RunPage = (() => {
         const lines = run.own.filter(line => nameOf(line) === name);
         const isOfRule = lines[0].name.startsWith('rule_');
         if (!charts.has(name)) charts.set(name, new Chart(parts.charts, {title: name, unit: isOfRule ? 'the rule’s own' : 'the model’s own'}, 1));
-        const [x, ...values] = uPlot.join(lines.map(line => within(view, line.round, line.value)));
+        const [x, ...values] = uPlot.join(lines.map(line => within(view(), line.round, line.value)));
         charts.get(name).show(x, lines.map((line, at) => {
           const isTrain = line.name.startsWith('train_');
           return {label: isTrain ? 'train, mean of agents' : isOfRule ? 'rule' : 'validation', colour: colour(isTrain ? 'c0' : 'c1'), values: values[at]};
-        }), {chosen: run.summary?.delivered?.best ? run.summary.delivered.round : null});
+        }), {joints, chosen: run.summary?.delivered?.best ? run.summary.delivered.round : null});
       }
       for (const chart of OF_EACH_AGENT) {
         const lines = run.perAgent[chart.key];
@@ -232,10 +241,7 @@ const RunPage = (() => {
       table.show((rows.round ?? []).map((_, at) => Object.fromEntries(Object.entries(rows).map(([key, values]) => [key, values[at]]))).reverse());
     }
 
-    Charts.follow(range => {
-      view = range;
-      load(true).catch(tell);
-    });
+    Charts.follow(() => load(true).catch(tell));
     await repeatedly(() => load(false));
   }
 

@@ -6,7 +6,7 @@ const Runs = (() => {
     main, el, colour, format, configurationOf, inWords, state, stateMark, titleOf, idBeside, roundOf, allRounds, roundsPerSecond, progressBar, link, lasting,
     SortedTable, tell, repeatedly,
   } = Quorum;
-  const {Chart, look, within, axisChoice, smoothingChoice, COMPARISONS, COLOURS, AXES} = Charts;
+  const {Chart, view, look, within, axisChoice, smoothingChoice, COMPARISONS, COLOURS, AXES} = Charts;
   const COMPARED = 8;
 
   const inShort = run => lasting(run).map(alarm => alarm.kind).join(', ') || (run.alarms.length ? `${run.alarms.length} over` : '–');
@@ -55,10 +55,9 @@ const Runs = (() => {
       tableHost, tools, host, choice);
     const charts = new Map();
     let axis = 'epochs';
-    let view = null;
 
     async function load() {
-      const range = view && axis === 'rounds' ? {from: view[0], to: view[1]} : {}; // of other axes the server knows nothing
+      const range = view() && axis === 'rounds' ? {from: view()[0], to: view()[1]} : {}; // of other axes the server knows nothing
       const runs = await Promise.all([...chosen].map(id => source.run(id, {points: 200, ...range})));
       showDifferences(tableHost, runs, source);
       const offered = Object.keys(AXES).filter(name => runs.some(run => run.series[AXES[name]]));
@@ -75,7 +74,7 @@ const Runs = (() => {
           continue;
         }
         if (!charts.has(chart)) charts.set(chart, new Chart(host, chart, COMPARISONS.indexOf(chart)));
-        const [x, ...values] = uPlot.join(measured.map(run => within(view, run.series[AXES[axis]], run.series[chart.key])));
+        const [x, ...values] = uPlot.join(measured.map(run => within(view(), run.series[AXES[axis]], run.series[chart.key])));
         charts.get(chart).show(x, values.map((line, at) => ({
           label: measured[at].id, colour: colour('c' + runs.indexOf(measured[at]) % COLOURS), values: line,
         })), {over: axis});
@@ -83,10 +82,7 @@ const Runs = (() => {
       return source.live && runs.some(run => run.status === 'running');
     }
 
-    Charts.follow(range => {
-      view = range;
-      load().catch(tell);
-    });
+    Charts.follow(() => load().catch(tell));
     await repeatedly(load);
   }
 

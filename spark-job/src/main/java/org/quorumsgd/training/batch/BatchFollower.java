@@ -33,6 +33,9 @@ import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.store.HadoopDirectory;
+import org.quorumsgd.training.plan.PlannedRun;
+import org.quorumsgd.training.session.KeptRuns;
+import org.quorumsgd.training.session.RunLauncher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +71,7 @@ final class BatchFollower {
     private final BatchCommands commands;
     private final long begin = System.nanoTime();
     private final Map<String, BatchRun> states = new ConcurrentHashMap<>();
-    private final Set<String> begunHere = ConcurrentHashMap.newKeySet();
+    private final Set<String> withPage = ConcurrentHashMap.newKeySet();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread = new Thread(this::follow, "quorum-batch-page");
     private final int toDo;
@@ -76,7 +79,7 @@ final class BatchFollower {
     // Only one thread at a time updates the page.
     private final Map<String, Reading> readings = new HashMap<>();
     private final ComparisonPage page =
-            new ComparisonPage(MOST_LISTED, run -> begunHere.contains(run.id()) ? run.id() : null);
+            new ComparisonPage(MOST_LISTED, run -> withPage.contains(run.id()) ? run.id() : null);
     private @Nullable Map<String, RunResult> ofEarlierGrids;
     private Optional<EarlierNights> lastNights = Optional.empty();
     private int begunAtLastNights = -1;
@@ -98,13 +101,18 @@ final class BatchFollower {
         thread.setDaemon(true);
     }
 
-    void start() {
+    /** @param kept the runs that an earlier attempt has ended */
+    void start(RunLauncher launcher, List<PlannedRun> kept) {
+        if (context.ui().isDefined() || context.eventLogger().isDefined()) {
+            KeptRuns pages = new KeptRuns(launcher, kept);
+            kept.stream().filter(pages::recall).map(PlannedRun::id).forEach(withPage::add);
+        }
         thread.start();
     }
 
     void running(Batch.Run run) {
         if (!run.configuration().simulates()) { // which has no page in the tab
-            begunHere.add(run.label());
+            withPage.add(run.label());
         }
         set(run, ComparedRun.RUNNING, null);
     }
@@ -176,7 +184,14 @@ final class BatchFollower {
         Optional<EarlierNights> nights = ended ? Nights.of(directory) : changedSettings(table, results.size());
         String json = page.text(request.id(), comparison, nights.orElse(null));
         context.listenerBus()
-                .post(new BatchUpdated(request.id(), reportOf(directory), millis() / 1e3, toDo, ended, json, logs));
+                .post(new BatchUpdated(
+                        request.id(),
+                        Secrets.masked(Report.pathIn(directory)),
+                        millis() / 1e3,
+                        toDo,
+                        ended,
+                        json,
+                        logs));
         return comparison;
     }
 
@@ -188,10 +203,6 @@ final class BatchFollower {
             begunAtLastNights = begun;
         }
         return lastNights;
-    }
-
-    private static String reportOf(HadoopDirectory batch) {
-        return Secrets.masked(batch.path().replaceFirst("^file:/", "/") + "/" + Report.FILE);
     }
 
     /** Reads a run's files again if it is running or has a new state. */

@@ -166,7 +166,12 @@ public final class BatchSession {
         report.begin(toDo.size() + plan.toSimulate().size() + plan.untrainable().size());
         BatchFollower follower =
                 new BatchFollower(context.sc(), request, directory.files(), commands, report.results());
-        follower.start();
+        follower.start(
+                launcher,
+                plan.runs().entrySet().stream()
+                        .filter(run -> !toDo.containsKey(run.getKey()))
+                        .map(Map.Entry::getValue)
+                        .toList());
         try {
             BatchExecution.Observer observer = result -> {
                 follower.ended(result);

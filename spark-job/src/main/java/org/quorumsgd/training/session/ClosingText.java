@@ -23,9 +23,16 @@ final class ClosingText {
     private final Summary summary;
     private final Optional<EvaluationReport> evaluation;
     private final NextSteps next;
+    private final Optional<String> wayOn;
     private final List<String> lines = new ArrayList<>();
 
-    ClosingText(TrainingRun.Outcome outcome, Summary summary, Optional<EvaluationReport> evaluation, NextSteps next) {
+    ClosingText(
+            TrainingRun.Outcome outcome,
+            Summary summary,
+            Optional<EvaluationReport> evaluation,
+            NextSteps next,
+            Optional<String> wayOn) {
+        this.wayOn = wayOn;
         this.outcome = outcome;
         this.summary = summary;
         this.evaluation = evaluation;
@@ -71,6 +78,7 @@ final class ClosingText {
         if (outcome.failure() != null) {
             lines.add(outcome.failure());
         }
+        wayOn.ifPresent(lines::add);
         if (delivery.isSelected()) {
             add("delivered model", delivery.text(), "%s");
         }
@@ -80,6 +88,7 @@ final class ClosingText {
         add("test error", summary.testError(), FIGURE);
         add("test loss", summary.testLoss(), FIGURE);
         add("validation error", summary.validationError(), FIGURE);
+        add("validation loss", summary.validationLoss(), FIGURE);
         add("train loss", summary.trainLoss(), FIGURE);
     }
 
@@ -136,7 +145,8 @@ final class ClosingText {
 
     private void add(String name, @Nullable Object value, String format) {
         if (value != null) {
-            lines.add(format("  %-18s " + format, name, value));
+            boolean isHuge = format.equals(FIGURE) && value instanceof Double number && Math.abs(number) >= 1e9;
+            lines.add(format("  %-18s " + (isHuge ? "%.3e" : format), name, value));
         }
     }
 

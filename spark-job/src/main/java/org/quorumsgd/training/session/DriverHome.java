@@ -29,6 +29,7 @@ record DriverHome(JavaSparkContext context, String scratch) implements Home {
         Map<String, Object> cluster = new LinkedHashMap<>();
         cluster.put("master", context.master());
         cluster.put("application_id", context.sc().applicationId());
+        context.sc().applicationAttemptId().foreach(attempt -> cluster.put("application_attempt", attempt));
         cluster.put("default_parallelism", context.defaultParallelism());
         return cluster;
     }

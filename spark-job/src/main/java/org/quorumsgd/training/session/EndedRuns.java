@@ -62,14 +62,13 @@ public record EndedRuns(JavaSparkContext context, RunConsole console, String scr
 
     private void end(PlannedRun plan, RunStatus status, String why) throws IOException {
         RunDirectory directory = plan.existingDirectory();
-        Instant end = Instant.now();
-        Manifest stopped = directory.manifest().ended(status, end, why);
+        Manifest stopped = directory.manifest().ended(status, Instant.now(), why);
         directory.write(stopped);
         Optional<Summary> summary = directory.summary();
         if (summary.isPresent()) {
             directory.write(summary.get().with(status));
         }
-        new RunEvents(new DriverHome(context, scratch), plan.id()).ended(stopped, end.toEpochMilli());
+        new RunEvents(new DriverHome(context, scratch), plan.id()).ended(stopped);
         tell(directory);
     }
 

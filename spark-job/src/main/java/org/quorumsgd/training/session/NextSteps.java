@@ -14,9 +14,8 @@ import org.quorumsgd.store.HadoopDirectory;
  */
 public record NextSteps(Optional<String> report, String scoreCommand) {
     public static NextSteps of(HadoopDirectory run) {
-        String report = run.path().replaceFirst("^file:/", "/") + "/" + Report.FILE;
         return new NextSteps(
-                hasReport(run) ? Optional.of(report) : Optional.empty(),
+                hasReport(run) ? Optional.of(Report.pathIn(run)) : Optional.empty(),
                 "bin/quorum score " + ShellText.quoted(run.path()) + " --data NEW_ROWS --to scores");
     }
 

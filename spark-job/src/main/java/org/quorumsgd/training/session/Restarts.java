@@ -3,6 +3,7 @@ package org.quorumsgd.training.session;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.config.Secrets;
@@ -38,7 +39,8 @@ final class Restarts implements AutoCloseable {
 
     private int failingRound = -1;
 
-    private record Loss(String cause, int rounds, long at, boolean isPlanned) {}
+    /** @param secondsSince gives the time of the work after a round */
+    private record Loss(String cause, int rounds, IntToDoubleFunction secondsSince) {}
 
     Restarts(BooleanSupplier isStopped) {
         this.residents = new Residents(true, isStopped);
@@ -51,9 +53,7 @@ final class Restarts implements AutoCloseable {
                         afterRound,
                         loss.cause,
                         Math.max(0, loss.rounds - afterRound),
-                        loss.isPlanned && loss.rounds == afterRound
-                                ? 0
-                                : Math.round((loss.at - saved.getOrDefault(afterRound, begin)) * 1e-8) / 10.0));
+                        Math.round(10 * loss.secondsSince.applyAsDouble(afterRound)) / 10.0));
         pending = null;
         trainsFrom(afterRound);
         return restart;
@@ -108,9 +108,20 @@ final class Restarts implements AutoCloseable {
                     lost));
         }
         faults += lost.isPlanned() ? 0 : 1;
+        int reached = rounds;
+        long at = System.nanoTime();
         pending = new Loss(
-                Secrets.masked(String.valueOf(lost.getMessage())), rounds, System.nanoTime(), lost.isPlanned());
+                Secrets.masked(String.valueOf(lost.getMessage())),
+                reached,
+                round -> lost.isPlanned() && round == reached ? 0 : (at - saved.getOrDefault(round, begin)) * 1e-9);
         return Optional.empty();
+    }
+
+    /** Takes in that Spark repeats the task of a whole run, which had completed so many rounds in so many seconds. */
+    void afterLostTask(String cause, int reached, double seconds) {
+        faults++;
+        pending = new Loss(
+                Secrets.masked(cause), reached, round -> round >= reached ? 0 : seconds * (reached - round) / reached);
     }
 
     boolean isDue() {

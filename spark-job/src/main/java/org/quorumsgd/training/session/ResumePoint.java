@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorumsgd.platform.driver.Versions;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.Resumption;
@@ -63,6 +66,15 @@ record ResumePoint(
                                 ? null
                                 : resumptions.get(resumptions.size() - 1).restart())
                 .map(restart -> restart.sentence(number));
+    }
+
+    /** Returns whether another driver has trained the rounds before, so that this one's tab lacks them. */
+    boolean comesFromElsewhere(Home home) {
+        Map<String, Object> here = home.cluster();
+        return continuation.stream()
+                .map(terms -> terms.before().cluster())
+                .anyMatch(there -> Stream.of("application_id", "application_attempt")
+                        .anyMatch(key -> !Objects.equals(there.get(key), here.get(key))));
     }
 
     /** Returns when the run began or last resumed. */

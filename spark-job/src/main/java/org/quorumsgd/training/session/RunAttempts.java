@@ -1,13 +1,20 @@
 package org.quorumsgd.training.session;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Instant;
+import java.util.Optional;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.sharding.ShardsLostException;
 import org.quorumsgd.platform.disk.TemporaryFile;
 import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.platform.driver.Interruption;
+import org.quorumsgd.report.Directory;
+import org.quorumsgd.run.RoundsTable;
+import org.quorumsgd.run.Row;
+import org.quorumsgd.run.TableReader;
 import org.quorumsgd.store.Checkpoints;
 import org.quorumsgd.store.RunDirectory;
 import org.quorumsgd.training.plan.PlannedRun;
@@ -21,10 +28,19 @@ import org.slf4j.LoggerFactory;
 record RunAttempts(Home home, LoadedWorkload loaded, Interruption interruption, RunConsole console) {
     private static final Logger LOG = LoggerFactory.getLogger(RunAttempts.class);
 
-    /** Does the run, up to its last file. */
-    ExitCode launch(PlannedRun run, Instant start) throws IOException {
+    /**
+     * Does the run, up to its last file.
+     *
+     * @param lostTask why Spark repeats the task in which the run has begun, if it does
+     */
+    ExitCode launch(PlannedRun run, Instant start, Optional<String> lostTask) throws IOException {
         run.replay().ifPresent(replay -> replay.checkData(run.experiment().workload(), loaded));
         try (Restarts restarts = new Restarts(interruption::requested)) {
+            if (lostTask.isPresent()) {
+                Row last = lastRound(run.existingDirectory().files());
+                restarts.afterLostTask(
+                        lostTask.get(), (int) last.whole(RoundsTable.ROUND), last.number(RoundsTable.WALL_SECONDS));
+            }
             PlannedRun attempt = run;
             for (Instant since = start; ; since = Instant.now()) {
                 RunDirectory directory = attempt.directory();
@@ -40,6 +56,21 @@ record RunAttempts(Home home, LoadedWorkload loaded, Interruption interruption, 
                 }
             }
         }
+    }
+
+    /** Returns the last row that a killed run has left, or round 0: an object store shows nothing of a file that was never closed. */
+    private static Row lastRound(Directory run) {
+        Row last = RoundsTable.SCHEMA.row().set(RoundsTable.ROUND, 0);
+        String file = RoundsTable.SCHEMA.name() + ".csv";
+        try (InputStream in = run.open(file)) {
+            TableReader rows = new TableReader(file, in, RoundsTable.SCHEMA);
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                last = row;
+            }
+        } catch (IOException | InvalidInputException e) {
+            LOG.debug("Some lost rounds of {} are not known", run, e);
+        }
+        return last;
     }
 
     private ExitCode train(PlannedRun run, RunDirectory directory, Instant start, Restarts restarts)

@@ -25,10 +25,16 @@ final class RunClock {
     private double waitingSeconds;
     private Runnable delayedSteps = () -> {};
     private double awaitedSeconds;
+    private double earlierSeconds;
 
     RunClock(Instant began) {
         seconds.put(
                 Part.START, Math.max(0, Duration.between(began, Instant.now()).toNanos() * 1e-9));
+    }
+
+    /** Takes the time of the rounds before a resumption. */
+    void continues(double wallSeconds) {
+        earlierSeconds = wallSeconds;
     }
 
     /** Charges another part from now on, and returns the seconds since the last change. */
@@ -93,6 +99,7 @@ final class RunClock {
                 Math.max(0, seconds(Part.ROUNDS) - steps - waitingSeconds),
                 seconds(Part.EVALUATION),
                 seconds(Part.CHECKPOINTS),
-                seconds(Part.DELIVERY));
+                seconds(Part.DELIVERY),
+                earlierSeconds > 0 ? (Double) earlierSeconds : null);
     }
 }

@@ -1,13 +1,16 @@
 package org.quorumsgd.training.session;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.config.Secrets;
 import org.quorumsgd.ensemble.Asynchrony;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.event.RoundCompleted;
@@ -16,26 +19,35 @@ import org.quorumsgd.event.RunForecast;
 import org.quorumsgd.event.RunStarted;
 import org.quorumsgd.event.RunSummarized;
 import org.quorumsgd.event.RunWarned;
+import org.quorumsgd.report.Directory;
+import org.quorumsgd.report.Report;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.Resumption;
 import org.quorumsgd.run.Row;
+import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
+import org.quorumsgd.training.experiment.Experiment;
 
 /** Tells Spark's listener bus about a run. */
 record RunEvents(Home home, String runId) {
 
     /** @param name what readers call the run */
-    void started(String name, Manifest manifest, String algorithm, long rounds, String configuration) {
+    void started(String name, Manifest manifest, Experiment experiment, Directory directory) {
         home.post(new RunStarted(
                 runId,
                 name,
-                algorithm,
+                experiment.configuration().algorithm(),
                 manifest.agents(),
                 manifest.parameters(),
-                rounds,
-                configuration,
-                manifest.start().toEpochMilli()));
+                experiment.plannedRounds(),
+                Secrets.masked(experiment.configuration().render()),
+                manifest.start().toEpochMilli(),
+                new RunStarted.Origin(
+                        Secrets.masked(Report.pathIn(directory)),
+                        manifest.resumptions().stream().map(Resumption::mark).toList(),
+                        manifest.status() != RunStatus.RUNNING)));
     }
 
     void forecast(Forecast forecast) {
@@ -76,7 +88,9 @@ record RunEvents(Home home, String runId) {
                         .orElse("")));
     }
 
-    void ended(Manifest manifest, long endMillis) {
+    void ended(Manifest manifest) {
+        long endMillis =
+                Objects.requireNonNullElseGet(manifest.end(), Instant::now).toEpochMilli();
         String failure = manifest.failure();
         home.post(new RunEnded(
                 runId, manifest.status().name().toLowerCase(Locale.ROOT), failure == null ? "" : failure, endMillis));

@@ -131,7 +131,8 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
 
     private ExitCode inDriver(PlannedRun run, Instant start) throws IOException {
         LoadedWorkload loaded = run.experiment().workload().load(context, scratch);
-        return new RunAttempts(new DriverHome(context, scratch), loaded, interruption, console).launch(run, start);
+        return new RunAttempts(new DriverHome(context, scratch), loaded, interruption, console)
+                .launch(run, start, Optional.empty());
     }
 
     private ExitCode inOneTask(PlannedRun run, Instant start) throws IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,12 +14,12 @@ import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.Secrets;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.measure.ImplicitMomentum;
 import org.quorumsgd.model.metric.Metric;
 import org.quorumsgd.platform.driver.Versions;
+import org.quorumsgd.report.WayOn;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Faults;
@@ -116,9 +117,8 @@ final class RunRecord {
         events.started(
                 directory.files().isInBatch() ? manifest.runId() : manifest.name(),
                 manifest,
-                algorithm(),
-                experiment.plannedRounds(),
-                Secrets.masked(experiment.configuration().render()));
+                experiment,
+                directory.files());
     }
 
     /** Writes the delivered model in all its forms. */
@@ -143,9 +143,7 @@ final class RunRecord {
                 time,
                 restarts.isEmpty() && slowExecutors.isEmpty() ? null : new Faults(restarts, slowExecutors));
         directory.write(summary);
-        if (outcome.status() == RunStatus.DONE) {
-            events.summarized(summary, evaluation);
-        }
+        events.summarized(summary, evaluation);
         endManifest(outcome.status(), outcome.failure());
     }
 
@@ -203,17 +201,21 @@ final class RunRecord {
         if (summary == null) {
             throw new IllegalStateException("the run has not ended");
         }
-        ClosingText text = new ClosingText(outcome, summary, evaluation, NextSteps.of(directory.files()));
+        ClosingText text = new ClosingText(
+                outcome,
+                summary,
+                evaluation,
+                NextSteps.of(directory.files()),
+                WayOn.of(manifest.status().name().toLowerCase(Locale.ROOT), manifest.runId(), false));
         return experiment.configuration().value(Keys.DATA_FORMAT) == DataFormat.TABLE
                 ? text.forTable()
                 : text.forOtherData();
     }
 
     private void endManifest(RunStatus status, @Nullable String failure) throws IOException {
-        Instant end = Instant.now();
-        manifest = manifest.ended(status, end, failure);
+        manifest = manifest.ended(status, Instant.now(), failure);
         directory.write(manifest);
-        events.ended(manifest, end.toEpochMilli());
+        events.ended(manifest);
     }
 
     private Summary summary(TrainingRun.Outcome outcome, TrainingLoop loop, TimeParts time, @Nullable Faults faults) {

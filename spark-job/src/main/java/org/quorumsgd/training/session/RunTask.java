@@ -111,7 +111,10 @@ record RunTask(
             experiment.workload().enable();
             ExitCode code = new RunAttempts(
                             new TaskHome(cluster), experiment.workload().loadHere(), interruption, console())
-                    .launch(run, again ? Instant.now() : start);
+                    .launch(
+                            run,
+                            again ? Instant.now() : start,
+                            again && begun ? Optional.of(DriverLink.whyRepeated()) : Optional.empty());
             return new End(code, new ArrayList<>());
         } catch (InvalidInputException e) {
             return new End(ExitCode.INVALID_INPUT, new ArrayList<>(e.problems()));

@@ -21,6 +21,7 @@ import org.quorumsgd.store.WriterLock;
 import org.quorumsgd.training.plan.PlannedRun;
 import org.quorumsgd.training.plan.Planner;
 import org.quorumsgd.training.workload.TableSession;
+import org.quorumsgd.ui.QuorumPlugin;
 
 /**
  * The one Spark context of a command. It is started when it is first needed, which is while the input is checked if the input is a
@@ -193,6 +194,9 @@ public final class SparkApplication implements AutoCloseable {
                 Closeable files = () -> IOUtils.close(afterTheContext.toArray(Closeable[]::new));
                 JavaSparkContext first = context;
                 ExecutorTimeout beforeTheContext = timeout) {
+            if (context != null) {
+                QuorumPlugin.awaitOpenPages(context.sc());
+            }
             context = null;
         }
     }

@@ -162,13 +162,13 @@ final class TrainingRun {
                 }
                 MeasuredRound round = round();
                 requireLabels(round.record());
+                last = round.withoutVectors();
                 observer.completed(round);
                 progress.add(selection);
                 tooFew.add(
                         round.epoch(),
                         round.record().trainLoss(),
                         round.validation().meanLoss());
-                last = round.withoutVectors();
             }
             if (last == null) { // resumed where it ends
                 judge();

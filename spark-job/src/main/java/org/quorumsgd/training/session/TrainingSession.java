@@ -14,7 +14,9 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.WorkerNotes;
 import org.quorumsgd.engine.sharding.ShardsLostException;
+import org.quorumsgd.ensemble.DivergedException;
 import org.quorumsgd.ensemble.TrainingLoop;
+import org.quorumsgd.measure.Explosion;
 import org.quorumsgd.model.evaluation.FinalEvaluation;
 import org.quorumsgd.model.task.Task;
 import org.quorumsgd.platform.driver.ExitCode;
@@ -22,6 +24,7 @@ import org.quorumsgd.platform.driver.Interruption;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.HeldOutProfile;
+import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.selection.Selection;
@@ -51,6 +54,7 @@ final class TrainingSession {
     private final RunWarnings warnings;
     private final RunClock clock;
     private final Restarts restarts;
+    private final Explosion explosion = new Explosion();
 
     /** It follows every coordinate, so not in a sharded run. */
     private Optional<LoadedWorkload.Comparison> theory = Optional.empty();
@@ -222,6 +226,10 @@ final class TrainingSession {
                         !from.resumptions().isEmpty());
                 RunTables tables = new RunTables(experiment, directory, checkpoints, from.checkpoint());
                 Progress progress = console.progress(configuration.value(Keys.NAME), experiment.plannedRounds())) {
+            clock.continues(tables.wallSecondsBefore());
+            if (from.checkpoint().isPresent()) {
+                recall(from.checkpoint().get());
+            }
             TrainingRun training = new TrainingRun(
                     exchange,
                     loaded,
@@ -250,6 +258,9 @@ final class TrainingSession {
                     watch.completed(round, row); // first, so that the log's alarm does not repeat its warning
                     record.events().completed(row, round.record(), detail, own);
                     progress.show(round, training.plannedRounds());
+                    exploded(row).ifPresent(how -> {
+                        throw new DivergedException("Diverged in round " + loop.rounds() + ": " + how);
+                    });
                 }
                 interruption.setUnsaved(true);
                 // None after the last round: a run that went on from there would have measured none.
@@ -270,6 +281,24 @@ final class TrainingSession {
             record.trained(outcome, exchange.store()); // before the tables end, for nothing there may cost the model
             return outcome;
         }
+    }
+
+    /** Shows the rounds before a checkpoint to those who have not seen them. */
+    private void recall(Checkpoint checkpoint) throws IOException {
+        checkpoints.rows(checkpoint, RoundsTable.SCHEMA).forEach(this::exploded);
+        if (from.comesFromElsewhere(home)) {
+            RecalledRounds.Tables tables =
+                    (schema, consumer) -> checkpoints.rows(checkpoint, schema).forEach(consumer);
+            RecalledRounds.of(record.events().runId(), tables, RecalledRounds.MOST)
+                    .forEach(home::post);
+        }
+    }
+
+    private Optional<String> exploded(Row round) {
+        return explosion.after(
+                round.number(RoundsTable.TRAIN_LOSS),
+                round.number(RoundsTable.CENTER_NORM),
+                round.number(RoundsTable.SPREAD));
     }
 
     /** Spread agents cannot share a slot, so they continue as sharded ones. */

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.apache.commons.math3.stat.StatUtils;
 import org.quorumsgd.config.Keys;
@@ -28,6 +27,9 @@ record SimulationTables(RunDirectory directory, SimulatedModel model, List<Simul
     private static final int GRID = 601;
 
     private static final int PLANE_GRID = 101;
+    /** In half-widths of the agents' starts. */
+    private static final int FARTHEST_END = 100;
+
     /** Of the points that a density is made from. */
     private static final int MOST_POINTS = 5000;
 
@@ -130,18 +132,21 @@ record SimulationTables(RunDirectory directory, SimulatedModel model, List<Simul
         int dimension = model.rules().loss().dimension();
         double[] grid = grid(GRID);
         for (int gain = 0; gain < model.gains().size(); gain++) {
-            double[] agents = ofGain(gain).stream()
+            List<SimulationResult> finite = ofGain(gain).stream()
+                    .filter(run -> run.firstNonFinite() < 0)
+                    .toList();
+            if (finite.isEmpty()) {
+                continue;
+            }
+            double[] agents = finite.stream()
                     .flatMapToDouble(run -> IntStream.range(0, model.rules().agents())
                             .mapToDouble(agent -> run.positions()[agent * dimension]))
                     .toArray();
             double[] quorums =
-                    ofGain(gain).stream().mapToDouble(run -> run.quorum()[0]).toArray();
-            if (!DoubleStream.concat(DoubleStream.of(agents), DoubleStream.of(quorums))
-                    .allMatch(Double::isFinite)) {
-                continue;
-            }
-            KernelDensity ofAgents = new KernelDensity(some(agents));
-            KernelDensity ofQuorums = new KernelDensity(some(quorums));
+                    finite.stream().mapToDouble(run -> run.quorum()[0]).toArray();
+            // A narrower peak could fall between two points of the grid.
+            KernelDensity ofAgents = new KernelDensity(some(agents), grid[1] - grid[0]);
+            KernelDensity ofQuorums = new KernelDensity(some(quorums), grid[1] - grid[0]);
             for (double x : grid) {
                 table.append(DensityTable.SCHEMA
                         .row()
@@ -193,9 +198,16 @@ record SimulationTables(RunDirectory directory, SimulatedModel model, List<Simul
                 .set(LandscapeTable.SMOOTHED, model.rules().gaussian() ? Double.NaN : loss.smoothed(at, width));
     }
 
-    /** From one end of the agents' starts to the other. */
+    /** Covers the agents' starts, and the quorum variables' ends unless they have run away. */
     private double[] grid(int points) {
-        double reach = model.rules().startHalfWidth();
+        double starts = model.rules().startHalfWidth();
+        double reach = results.stream()
+                .flatMapToDouble(run -> IntStream.range(0, Math.min(2, run.quorum().length))
+                        .mapToDouble(j -> Math.abs(run.quorum()[j])))
+                .filter(end -> end > starts && end < FARTHEST_END * starts)
+                .map(end -> end + starts / 4)
+                .max()
+                .orElse(starts);
         return IntStream.range(0, points)
                 .mapToDouble(i -> reach * (2.0 * i / (points - 1) - 1))
                 .toArray();

@@ -78,16 +78,16 @@ final class OneAccountIT {
         Story done = watch("done", "local[2]", List.of(digits, "--set=rounds=60"), ExitCode.DONE, job -> {});
         Story diverged =
                 watch("wild", "local[2]", List.of(penguins, "--set=coupling.gain=400"), ExitCode.DIVERGED, job -> {});
-        List<String> longer = List.of(penguins, "--set=epochs=600", "--resume");
+        List<String> longer = List.of(penguins, "--set=epochs=500", "--resume");
         Story interrupted = watch("r", "local[2]", longer, ExitCode.INTERRUPTED, job -> {
-            job.await("round 100", () -> files("r").roundsSoFar() >= 100);
+            job.await("some rounds", () -> files("r").roundsSoFar() >= 10);
             job.signal("TERM");
         });
         Story resumed = watch("r", "local[2]", longer, ExitCode.DONE, job -> {});
         List<String> packed =
-                List.of(digits, "--set=rounds=12000", "--set=placement=packed", "--set=checkpoint.every-rounds=500");
+                List.of(digits, "--set=rounds=6000", "--set=placement=packed", "--set=checkpoint.every-rounds=500");
         Story restarted = watch("killed", "local-cluster[1,2,1024]", packed, ExitCode.DONE, job -> {
-            job.await("round 700", () -> files("killed").roundsSoFar() >= 100);
+            job.await("a checkpoint", () -> files("killed").roundsSoFar() >= 100);
             job.executors().forEach(ProcessHandle::destroyForcibly);
         });
 

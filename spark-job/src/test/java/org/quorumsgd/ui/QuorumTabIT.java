@@ -261,7 +261,7 @@ final class QuorumTabIT {
         browser.evaluate("document.querySelector('#quorum tbody tr:nth-child(2) a').click()");
         browser.await("document.querySelector('#quorum-heading h2')");
         assertThat(browser.text("#quorum-heading h2")).isEqualTo(HOSTILE_NAME + " diverged");
-        assertThat(browser.text("#quorum-failure")).isEqualTo("round 1001, agent 3: " + HOSTILE_NAME);
+        assertThat(browser.text("#quorum-failure .failure")).isEqualTo("round 1001, agent 3: " + HOSTILE_NAME);
         assertThat(browser.evaluate("window.broken === undefined && !document.querySelector('#quorum img')")
                         .asBoolean())
                 .isTrue();

@@ -107,7 +107,7 @@ const Batch = (() => {
   class Ranking {
     constructor(ranking, nights) {
       const {data, metric} = ranking;
-      this.chosen = remember('ranking' + data, {filter: '', baseline: null, opened: {}, showsAll: false});
+      this.chosen = remember('ranking' + data, {filter: '', baseline: null, opened: {}, order: {}, showsAll: false});
       this.filter = el('input', {type: 'search', placeholder: 'filter configurations', 'aria-label': 'filter configurations', value: this.chosen.filter, oninput: () => {
         this.chosen.filter = this.filter.value;
         this.draw();
@@ -128,7 +128,7 @@ const Batch = (() => {
         {key: 'duration', label: 'time per run', cell: row => (row.duration == null ? '–' : duration(row.duration))},
         ...(nights?.dates.length > 1 ? [{key: 'change', label: `${nights.metric} by night`, cell: row => curve(row.nights, nights.dates, row.change)}] : []),
         {key: 'runs', label: 'runs', text: true, cell: row => this.runsOf(row.group)},
-      ], 'Configurations');
+      ], 'Configurations', this.chosen.order);
       this.table.most = this.chosen.showsAll ? Infinity : MOST_ROWS;
       this.table.body.addEventListener('click', ({target}) => {
         if (!target.closest('a, label, details')) target.closest('tr')?.querySelector('summary').click();

@@ -125,11 +125,11 @@ const Quorum = (() => {
 
   // ---- Tables
 
-  /** columns: [{key, label, text, cell(row) -> node}], rows: objects. */
+  /** columns: [{key, label, text, cell(row) -> node}], rows: objects; order: keeps the reader's {key, sign}. */
   class SortedTable {
-    constructor(host, columns, label) {
+    constructor(host, columns, label, order = {}) {
       this.columns = columns;
-      this.chosen = remember('order of ' + label, {key: null, sign: 1});
+      this.chosen = order;
       this.most = Infinity; // rows that are shown, the first in their order
       this.head = el('tr', null, ...columns.map(column => el('th', {scope: 'col', class: column.text ? 'text' : null, 'data-key': column.key},
         el('button', {type: 'button', onclick: () => this.sort(column)}, column.label))));
@@ -222,20 +222,16 @@ const Quorum = (() => {
     return node;
   }
 
-  const remembered = new Map();
-
-  /** Returns the choices of this name: those that the reader has made here, now or before leaving the page, or else the usual ones. */
-  function remember(name, usual) {
-    const key = [location.pathname + location.search, document.title, name].join();
-    if (remembered.has(key)) return remembered.get(key);
-    remembered.set(key, usual);
+  /** Fills an object with what it held when the reader last left the page of this title. */
+  function remember(name, choices) {
+    const key = [location.pathname, document.title, name].join();
     try {
-      Object.assign(usual, JSON.parse(sessionStorage.getItem(key)));
-      addEventListener('pagehide', () => sessionStorage.setItem(key, JSON.stringify(usual)));
+      Object.assign(choices, JSON.parse(sessionStorage.getItem(key)));
+      addEventListener('pagehide', () => sessionStorage.setItem(key, JSON.stringify(choices)));
     } catch {
       // A sandboxed frame has no storage.
     }
-    return usual;
+    return choices;
   }
 
   /** Runs the function that draws a page. */

@@ -28,6 +28,7 @@ import org.quorumsgd.migration.StoredFile;
  * @param selection the state of model selection, or null if there is none yet
  * @param pace null with a fixed period
  * @param rule null unless a coupling rule keeps numbers
+ * @param growth null if an earlier release has written it
  */
 public record CheckpointState(
         int rounds,
@@ -56,7 +57,10 @@ public record CheckpointState(
         PaceNumbers pace,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
-        RuleNumbers rule) {
+        RuleNumbers rule,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
+        GrowthNumbers growth) {
     public static final int VERSION = StoredFile.CHECKPOINT.newest();
 
     /**
@@ -66,6 +70,19 @@ public record CheckpointState(
      * @param gains of the agents in the next round; none if they are those of the configuration
      */
     public record RuleNumbers(List<Map<String, Double>> memories, List<Double> gains) {}
+
+    /**
+     * What tells an exploding loss from a large one.
+     *
+     * @param early the peaks of the first 4, 8, 16, ... rounds
+     * @param peak that of all rounds
+     * @param beyond the newest rounds whose loss is far above the early ones
+     * @param normWhenBeyond the parameters' length in the first of those
+     */
+    public record GrowthNumbers(long rounds, List<Peak> early, Peak peak, long beyond, double normWhenBeyond) {}
+
+    /** The largest training loss, and the largest length of the agents' parameters. */
+    public record Peak(double loss, double norm) {}
 
     /** What the plateau rule remembers of one agent. */
     public record AgentPlateau(double reference, int stalled, int divisions) {}
@@ -89,8 +106,8 @@ public record CheckpointState(
         rows = new TreeMap<>(rows);
     }
 
-    /** Returns the same state with that of model selection. */
-    public CheckpointState with(@Nullable SelectionNumbers numbers) {
+    /** Returns the same state with what the run remembers beside its loop. */
+    public CheckpointState with(@Nullable SelectionNumbers numbers, @Nullable GrowthNumbers itsGrowth) {
         return new CheckpointState(
                 rounds,
                 steps,
@@ -107,7 +124,8 @@ public record CheckpointState(
                 version,
                 numbers,
                 pace,
-                rule);
+                rule,
+                itsGrowth);
     }
 
     public byte[] toJson() {

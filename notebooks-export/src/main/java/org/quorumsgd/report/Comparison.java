@@ -58,8 +58,10 @@ public record Comparison(List<ComparedRun> runs, List<Ranking> rankings, Verdict
      *
      * @param directories of runs, or with those of runs inside; a single batch gives its runs their labels
      * @param results of the runs, in the order of {@code facts}
+     * @param showsIds whether a single run that is in no batch lends its id to the name of its configuration
      */
-    public static Comparison of(List<Directory> directories, List<RunFacts> facts, List<RunResult> results)
+    public static Comparison of(
+            List<Directory> directories, List<RunFacts> facts, List<RunResult> results, boolean showsIds)
             throws IOException {
         Directory first = directories.get(0);
         if (directories.size() == 1 && BatchRun.isIn(first)) {
@@ -100,7 +102,7 @@ public record Comparison(List<ComparedRun> runs, List<Ranking> rankings, Verdict
         return of(
                 runs,
                 directories.size() == 1 ? RunFiles.commands(first) : null,
-                rows.isEmpty() ? Comparison::withOwnName : (group, members) -> group);
+                showsIds && rows.isEmpty() ? Comparison::withOwnName : (group, members) -> group);
     }
 
     /** A run that was trained by itself is known by its id, unless that only adds a number or a date to its label. */

@@ -36,6 +36,9 @@ public final class ComparisonPage {
     /** So many points of a sweep's plot take about as much room as one row of a ranking. */
     private static final int POINTS_OF_A_ROW = 5;
 
+    /** Two points are a difference, which the ranking shows. */
+    private static final int FEWEST_POINTS = 3;
+
     private final int most;
     private final StabilityRatios limits = new StabilityRatios();
     private final Function<ComparedRun, @Nullable String> links;
@@ -92,7 +95,9 @@ public final class ComparisonPage {
         Sweep sweep = Sweep.of(comparison, limits);
         json.put(
                 "sweep",
-                sweep.points().isEmpty() || sweep.points().size() / POINTS_OF_A_ROW > most ? null : sweep.json());
+                sweep.points().size() < FEWEST_POINTS || sweep.points().size() / POINTS_OF_A_ROW > most
+                        ? null
+                        : sweep.json());
         json.put("nights", nights == null ? null : nights.limitedTo(listed, most));
         return json;
     }

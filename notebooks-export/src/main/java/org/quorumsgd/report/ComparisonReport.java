@@ -40,7 +40,7 @@ public record ComparisonReport(
             facts.add(run);
             return RunResult.read(files, run);
         });
-        Comparison comparison = Comparison.of(directories, facts, results);
+        Comparison comparison = Comparison.of(directories, facts, results, true);
         return new ComparisonReport(
                 directories.size() == 1 ? first.name() : comparison.runs().size() + " runs", comparison, facts, null);
     }

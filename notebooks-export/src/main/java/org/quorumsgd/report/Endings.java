@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorumsgd.report.RunResult.Span;
 
 /**
  * How the runs of a comparison stand.
@@ -80,22 +80,16 @@ record Endings(Map<String, Integer> counts, String times, List<Early> early) {
 
     /** Returns the time in which any run was training. */
     private static Duration busy(List<RunResult> runs) {
-        record Span(Instant from, Instant to) {}
-        List<Span> spans = new ArrayList<>();
-        for (RunResult run : runs) {
-            Instant end = run.end();
-            double seconds = run.value(RunResult.TOTAL_SECONDS);
-            if (end != null) {
-                spans.add(new Span(Double.isNaN(seconds) ? run.start() : end.minusMillis((long) (1e3 * seconds)), end));
-            }
-        }
-        spans.sort(Comparator.comparing(Span::from));
+        List<Span> spans = runs.stream()
+                .flatMap(run -> run.spans().stream())
+                .sorted(Comparator.comparing(Span::from))
+                .toList();
         Duration busy = Duration.ZERO;
         Instant reached = Instant.MIN;
         for (Span span : spans) {
-            if (span.to.isAfter(reached)) {
-                busy = busy.plus(Duration.between(span.from.isAfter(reached) ? span.from : reached, span.to));
-                reached = span.to;
+            if (span.to().isAfter(reached)) {
+                busy = busy.plus(Duration.between(span.from().isAfter(reached) ? span.from() : reached, span.to()));
+                reached = span.to();
             }
         }
         return busy;

@@ -58,7 +58,7 @@ record RunReport(RunDetails run, String title) implements Report {
         json.put(
                 "resumptions",
                 facts.manifest().resumptions().stream().map(Resumption::mark).toList());
-        WayOn.of(facts.status(), facts.id(), facts.directory().isInBatch()).ifPresent(text -> json.put("wayOn", text));
+        WayOn.of(facts.status(), facts.directory()).ifPresent(text -> json.put("wayOn", text));
         json.put("configuration", ConfigurationText.hocon(run.facts().manifest().configuration()));
         json.put("series", PageJson.columns(run.rounds(), TableRound.MEASURES));
         json.put("table", PageJson.columns(run.last(), TableRound.MEASURES));

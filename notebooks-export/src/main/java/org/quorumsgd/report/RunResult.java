@@ -16,6 +16,7 @@ import org.quorumsgd.run.Column;
 import org.quorumsgd.run.CurvesTable;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.MetricsTable;
+import org.quorumsgd.run.Resumption;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.Summary;
@@ -24,6 +25,7 @@ import org.quorumsgd.run.TimeParts;
 /**
  * What a comparison keeps of a run's files. It is small, because a batch may have thousands of runs.
  *
+ * @param spans when it was training, if it has ended
  * @param loss the settings that define its loss
  * @param code the function and the arguments of a PyTorch model, which may define its loss too
  * @param stated the metric by which it selects its model, unless that is the loss
@@ -38,6 +40,7 @@ public record RunResult(
         long seed,
         Instant start,
         @Nullable Instant end,
+        List<Span> spans,
         RunData data,
         List<String> loss,
         String code,
@@ -49,9 +52,6 @@ public record RunResult(
         List<Row> ends) {
     /** The key of the wall time of a run that has ended. */
     static final String SECONDS = "seconds";
-
-    /** The same with its start and delivery. Of a resumed run, it is the time of all parts without the pauses between them. */
-    static final String TOTAL_SECONDS = "total_seconds";
 
     static final String DELIVERED_EPOCH = "delivered_epoch";
 
@@ -86,6 +86,7 @@ public record RunResult(
                 manifest.seed(),
                 manifest.start(),
                 manifest.end(),
+                spans(manifest, facts.summary()),
                 RunData.of(manifest),
                 OF_THE_LOSS.stream()
                         .map(key -> settings.getOrDefault(key.name(), ""))
@@ -99,6 +100,26 @@ public record RunResult(
                 facts.gate(),
                 !simulates && !ProblemName.QUADRATIC.label().equals(problem),
                 List.copyOf(ends.values()));
+    }
+
+    /** A stretch of time. */
+    public record Span(Instant from, Instant to) {}
+
+    /** A run may wait between its parts, and after them for its batch's verdict. Its earlier parts count as one, without their starts. */
+    private static List<Span> spans(Manifest manifest, @Nullable Summary summary) {
+        Instant end = manifest.end();
+        TimeParts time = summary == null ? null : summary.time();
+        if (end == null || time == null) {
+            return end == null ? List.of() : List.of(new Span(manifest.start(), end));
+        }
+        Instant last =
+                manifest.resumptions().stream().map(Resumption::at).reduce(manifest.start(), (earlier, later) -> later);
+        return List.of(
+                span(manifest.start(), Objects.requireNonNullElse(time.earlier(), 0.0)), span(last, time.total()));
+    }
+
+    private static Span span(Instant from, double seconds) {
+        return new Span(from, from.plusMillis((long) (1e3 * seconds)));
     }
 
     private static Map<String, Double> values(RunFiles files, @Nullable Summary summary) {
@@ -118,10 +139,6 @@ public record RunResult(
             }
         }
         values.put(SECONDS, summary.seconds());
-        TimeParts time = summary.time();
-        if (time != null) {
-            values.put(TOTAL_SECONDS, time.total() + Objects.requireNonNullElse(time.earlier(), 0.0));
-        }
         if (summary.delivered() != null && summary.delivered().best()) {
             values.put(DELIVERED_EPOCH, summary.delivered().epoch());
         }

@@ -21,7 +21,7 @@ import org.quorumsgd.run.Row;
  * The results of a comparison over the parameters in which its configurations differ. The gains of a simulation are one more parameter.
  *
  * @param axes those with numbers first
- * @param points empty if the configurations are only two, or differ only in their labels
+ * @param points empty if the configurations differ only in their labels
  */
 public record Sweep(RankingMetric metric, List<Axis> axes, List<Point> points) {
     /** The parameter whose values are the labels of {@code batch.runs}. */
@@ -103,8 +103,7 @@ public record Sweep(RankingMetric metric, List<Axis> axes, List<Point> points) {
                 .filter(axis -> axis.values().size() > 1)
                 .sorted(Comparator.comparing(axis -> !axis.isNumeric()))
                 .toList();
-        boolean hasShape = axes.stream().anyMatch(axis -> !axis.name().equals(LABEL))
-                && points.size() > 2; // two are a difference, which the ranking shows
+        boolean hasShape = axes.stream().anyMatch(axis -> !axis.name().equals(LABEL));
         return new Sweep(metric, axes, hasShape ? points : List.of());
     }
 

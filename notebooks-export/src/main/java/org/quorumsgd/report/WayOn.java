@@ -1,10 +1,18 @@
 package org.quorumsgd.report;
 
+import java.io.IOException;
 import java.util.Optional;
 
 /** How a user goes on with a run that has ended early. The console, the tab and the report say the same. */
 public final class WayOn {
     private WayOn() {}
+
+    /** Returns it for the run in a directory. A final training goes on with the run that it belongs to. */
+    public static Optional<String> of(String status, Directory directory) throws IOException {
+        boolean isInner = directory.parent().has(RunFiles.MANIFEST);
+        Directory outer = isInner ? directory.parent() : directory;
+        return of(status, outer.name(), outer.isInBatch());
+    }
 
     /** Returns a sentence, or nothing if the status calls for none. */
     public static Optional<String> of(String status, String runId, boolean isInBatch) {
@@ -12,7 +20,7 @@ public final class WayOn {
             case "interrupted" ->
                 Optional.of(
                         isInBatch
-                                ? "It continues from its checkpoint when its batch is resumed."
+                                ? "It waits in its checkpoint until its batch continues it, or is resumed."
                                 : "To continue from its checkpoint, repeat the command with --run-id "
                                         + ShellText.quoted(runId) + " --resume. A fit takes that id as resume.");
             case "diverged" ->

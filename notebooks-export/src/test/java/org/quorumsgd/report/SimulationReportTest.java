@@ -90,12 +90,12 @@ final class SimulationReportTest {
     }
 
     @Test
-    void aDivergedRunIsShownWithWhatIsNotFinite() throws IOException {
+    void aDivergedRunIsCountedAndHasNoFigures() throws IOException {
         Path run = run("fig-1", 1);
         String curves = Files.readString(run.resolve("curves.csv"))
                 .replaceAll("(?m)^80\\.0,4000,.*", "80.0,4000,0.01,NaN,NaN,NaN,NaN,,1.0");
         Files.writeString(run.resolve("curves.csv"), curves);
-        assertThat(html(run)).contains("<td>NaN</td>");
+        assertThat(html(run)).contains("<td>–</td><td>100 %</td>").doesNotContain("<td>NaN</td>");
     }
 
     private static double loss(double gain, int step) {

@@ -27,6 +27,7 @@ final class VerdictTest {
                 seed,
                 Instant.EPOCH,
                 null,
+                List.of(),
                 new RunData("rows", Map.of(), Map.of()),
                 List.of(),
                 "",

@@ -4,7 +4,9 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.ensemble.TrainingState;
+import org.quorumsgd.run.CheckpointState.GrowthNumbers;
 import org.quorumsgd.run.TableSchema;
 import org.quorumsgd.selection.Selection;
 
@@ -18,7 +20,12 @@ import org.quorumsgd.selection.Selection;
  * @param selection the best models so far
  */
 public record Checkpoint(
-        String directory, long steps, TrainingState state, SortedMap<String, String> rows, Selection selection) {
+        String directory,
+        long steps,
+        TrainingState state,
+        SortedMap<String, String> rows,
+        Selection selection,
+        @Nullable GrowthNumbers growth) {
     public Checkpoint {
         rows = Collections.unmodifiableSortedMap(new TreeMap<>(rows));
     }

@@ -23,9 +23,11 @@ import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.ensemble.TrainingState;
 import org.quorumsgd.run.CheckpointState;
+import org.quorumsgd.run.CheckpointState.GrowthNumbers;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.TableReader;
@@ -161,6 +163,7 @@ public final class Checkpoints {
             long steps,
             TrainingState state,
             Selection selection,
+            @Nullable GrowthNumbers growth,
             Map<String, String> agentVectors,
             Map<String, String> rows)
             throws IOException {
@@ -175,8 +178,8 @@ public final class Checkpoints {
                     VectorFile.write(
                             fileSystem, new Path(path, vector.getKey()), fence, vector.getValue(), this::progressed));
         }
-        CheckpointState written =
-                StateFormat.write(state, steps, runStart, vectors, rows).with(SelectionFormat.numbers(selection));
+        CheckpointState written = StateFormat.write(state, steps, runStart, vectors, rows)
+                .with(SelectionFormat.numbers(selection), growth);
         byte[] json = written.toJson();
         AtomicFile.write(fileSystem, new Path(path, STATE), fence, out -> out.write(json));
         AtomicFile.write(fileSystem, new Path(path, STATE_SHA256), fence, out -> out.write(checksumLine(json)));
@@ -314,7 +317,8 @@ public final class Checkpoints {
                 state.steps(),
                 StateFormat.read(state, name -> required(ofDriver, name, stateFile)),
                 new TreeMap<>(state.rows()),
-                SelectionFormat.read(state.selection(), name -> required(ofDriver, name, stateFile)));
+                SelectionFormat.read(state.selection(), name -> required(ofDriver, name, stateFile)),
+                state.growth());
     }
 
     /** Checks the names of all vectors, and returns the hashes of those that the driver does not need. */

@@ -68,7 +68,8 @@ final class LoopStateFormat {
                 CheckpointState.VERSION,
                 null,
                 pace,
-                rule);
+                rule,
+                null);
     }
 
     private static CheckpointState.@Nullable PaceNumbers numbers(@Nullable Pace pace) {

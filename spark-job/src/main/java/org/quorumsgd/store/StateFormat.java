@@ -64,6 +64,7 @@ final class StateFormat {
                 CheckpointState.VERSION,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -44,8 +44,11 @@ final class RunJson {
         Map<String, Object> json = head(run);
         Optional<ResultRow> result = reader.result(run);
         json.put("configuration", run.configuration());
-        json.put("report", run.origin().report());
-        json.put("resumptions", run.origin().resumptions());
+        // A run that only pauses writes no report.
+        boolean pauses =
+                run.isPaused() && reader.batch().filter(batch -> !batch.ended()).isPresent();
+        json.put("pauses", pauses);
+        json.put("report", pauses ? "" : run.origin().report());
         WayOn.of(run.status(), run.outerId(), reader.batch().isPresent()).ifPresent(text -> json.put("wayOn", text));
         json.put("warnings", reader.warnings(run));
         result.flatMap(ResultRow::readSummary).ifPresent(summary -> json.put("summary", summary.forPage()));
@@ -75,6 +78,7 @@ final class RunJson {
         json.put("failure", run.failure());
         json.put("startMillis", run.startMillis());
         json.put("endMillis", run.endMillis());
+        json.put("resumptions", run.origin().resumptions());
         json.put("logged", run.logged());
         if (run.spreadBound() > 0 && Double.isFinite(run.spreadBound())) {
             json.put("spreadBound", run.spreadBound());

@@ -30,6 +30,7 @@ import org.quorumsgd.event.RunWarned;
 import org.quorumsgd.report.page.Alarm;
 import org.quorumsgd.report.page.AlarmRules;
 import org.quorumsgd.report.page.KeptRounds;
+import org.quorumsgd.run.RoundsTable;
 import scala.collection.JavaConverters;
 
 /**
@@ -172,25 +173,32 @@ final class RunListener extends SparkListener {
             return;
         }
         Known before = runs.get(id);
+        long last = started.origin().resumptions().isEmpty()
+                ? Long.MAX_VALUE
+                : started.origin().lastRound();
+        if (before != null) {
+            retained.remove(before);
+            write(new ResultRow(id, "", ""));
+            if (before.run.isContinuedBy(started) && before.run.latest(RoundsTable.ROUND) <= last) {
+                change(before, before.run.goingOn(started));
+                return;
+            }
+        }
         RunRow run = RunRow.of(started, before == null ? runs.size() : before.run.order());
         int capacity = Math.min(RUN_CAPACITY, APPLICATION_CAPACITY / Math.min(RETAINED_RUNS, run.order() + 1));
         Known known = new Known(run, capacity);
         if (before != null) {
-            retained.remove(before);
-            takeOver(before, known, started);
+            takeOver(before, known, started, last);
         }
         runs.put(id, known);
         runs.values().forEach(other -> delete(other.kept.shrinkTo(capacity)));
         change(known, known.run);
     }
 
-    /** A run that goes on keeps its warnings, and its rounds up to the checkpoint. */
-    private void takeOver(Known before, Known known, RunStarted started) {
+    /** A run that returns to a checkpoint keeps its warnings, and its rounds up to the last one of that. */
+    private void takeOver(Known before, Known known, RunStarted started, long last) {
         String id = started.runId();
         boolean continues = before.run.isContinuedBy(started);
-        long last = started.origin().resumptions().isEmpty()
-                ? Long.MAX_VALUE
-                : started.origin().lastRound();
         if (continues) {
             known.warnings.addAll(before.warnings);
             known.run = known.run.withBound(before.run.spreadBound());
@@ -203,7 +211,6 @@ final class RunListener extends SparkListener {
             }
         }
         write(new WarningsRow(id, List.copyOf(known.warnings)));
-        write(new ResultRow(id, "", ""));
     }
 
     /** Of a run that is no longer retained, the line in the list of runs and the warnings are left. */

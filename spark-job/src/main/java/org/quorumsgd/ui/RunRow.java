@@ -149,6 +149,29 @@ record RunRow(
                 && (isPaused() || !event.origin().resumptions().isEmpty());
     }
 
+    /** Returns it as it goes on from its newest round. */
+    RunRow goingOn(RunStarted event) {
+        return new RunRow(
+                runId,
+                name,
+                order,
+                algorithm,
+                agents,
+                parameters,
+                event.rounds(),
+                text(event.configuration()),
+                startMillis,
+                RUNNING,
+                "",
+                0,
+                logged,
+                latest,
+                spreadBound,
+                alarms,
+                hosts,
+                event.origin());
+    }
+
     RunRow ended(RunEnded event) {
         return with(spreadBound, alarms, text(event.status()), text(event.failure()), event.endMillis());
     }

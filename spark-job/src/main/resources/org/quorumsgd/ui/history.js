@@ -1,6 +1,6 @@
 /*
  * An event log cannot know what followed it. So the History Server is asked for later applications of the same name, and they
- * for a run with this id and start.
+ * for a run with this id and start that has been resumed again.
  */
 'use strict';
 
@@ -24,7 +24,7 @@ const LaterApplications = (() => {
       .filter(({name}) => name === application.name).flatMap(attemptsOf).filter(each => each.start > start).sort((one, other) => one.start - other.start);
     for (const each of later.slice(0, MOST_ASKED)) {
       const {runs} = await json(`${each.root}/quorum-data/runs.json`).catch(() => ({runs: []})); // it may have no tab
-      if (runs.some(({id, startMillis}) => id === run.id && startMillis === run.startMillis)) return each;
+      if (runs.some(({id, startMillis, resumptions}) => id === run.id && startMillis === run.startMillis && resumptions.length > run.resumptions.length)) return each;
     }
     return null;
   }
@@ -37,7 +37,7 @@ const LaterApplications = (() => {
     if (!found) return;
     main.classList.add('continued');
     document.getElementById('quorum-heading').after(el('p', {id: 'quorum-continued', class: 'warning'}, 'This run was resumed in ',
-      el('a', {href: `${found.root}/quorum/run/?id=${encodeURIComponent(run.id)}`}, found.id), ', which shows all its rounds.'));
+      el('a', {href: `${found.root}/quorum/run/?id=${encodeURIComponent(run.id)}`}, found.id), ', which shows it from its first round.'));
   }
 
   return {linkTo};

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.platform.driver.ExitCode;
 import org.quorumsgd.run.Restart;
+import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.ui.Chromium;
 
@@ -110,7 +111,7 @@ final class OneAccountIT {
             for (Story story : stories) {
                 browser.open(history.tabOf(story.application) + "run/?id=" + story.id);
                 assertThat(account(story.summary, "history")).isEqualTo(story.page);
-                assertCurveIsWhole(story.id);
+                assertCurveIsWhole(story);
             }
             browser.open(history.tabOf(interrupted.application) + "run/?id=r");
             browser.await("document.querySelector('#quorum-continued a')");
@@ -195,8 +196,8 @@ final class OneAccountIT {
                                 : FIGURES.stream().filter(page::containsKey).toList());
     }
 
-    /** The plotted rounds rise from the first of rounds.csv. */
-    private void assertCurveIsWhole(String id) {
+    /** The plotted rounds are those of rounds.csv, up to the end of the story. */
+    private void assertCurveIsWhole(Story story) {
         List<Long> rounds = browser.evaluate(
                         "fetch(document.querySelector('#quorum-links a[href*=csv]').href).then(answer => answer.text())")
                 .asText()
@@ -204,12 +205,12 @@ final class OneAccountIT {
                 .skip(1)
                 .map(line -> Long.valueOf(line.substring(0, line.indexOf(','))))
                 .toList();
-        assertThat(rounds).isSorted().doesNotHaveDuplicates();
-        assertThat(files(id).lines("rounds.csv").stream()
-                        .skip(1)
-                        .limit(rounds.size())
-                        .map(line -> Long.valueOf(line.substring(0, line.indexOf(',')))))
-                .containsExactlyElementsOf(rounds);
+        assertThat(rounds)
+                .isNotEmpty()
+                .containsExactlyElementsOf(files(story.id).rows(RoundsTable.SCHEMA).stream()
+                        .map(row -> row.whole(RoundsTable.ROUND))
+                        .filter(round -> round <= story.summary.rounds())
+                        .toList());
     }
 
     private RunFiles files(String id) {

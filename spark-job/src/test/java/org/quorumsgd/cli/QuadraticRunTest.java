@@ -66,6 +66,33 @@ final class QuadraticRunTest {
         assertThat(run.rows(RoundsTable.SCHEMA)).allMatch(row -> !row.isMeasured(RoundsTable.TEST_ERROR));
     }
 
+    @Tag("slow")
+    @Test
+    void aSlowExplosionEndsInOneRoundHoweverItIsLoggedAndResumed() throws Exception {
+        String file = Files.writeString(directory.resolve("wild.conf"), """
+                problem = quadratic, agents = 2, rounds = 100000, optimiser.name = sgd, learning-rate.initial = 2.002
+                coupling.gain = 0, log.every-rounds = 100, evaluation.every-epochs = 1000
+                """).toString();
+        String out = "--out=" + directory;
+        RunFiles whole = new RunFiles(directory.resolve("whole"));
+        RunFiles parts = new RunFiles(directory.resolve("parts"));
+
+        assertThat(InProcess.run("train", file, out, "--run-id=whole", "--set=log.every-rounds=7")
+                        .exitCode())
+                .isEqualTo(3);
+        assertThat(InProcess.interruptedAfter(5, parts, () -> InProcess.run("train", file, out, "--run-id=parts"))
+                        .exitCode())
+                .isEqualTo(4);
+        assertThat(InProcess.run("train", file, out, "--run-id=parts", "--resume")
+                        .exitCode())
+                .isEqualTo(3);
+
+        assertThat(parts.manifest().failure())
+                .contains("has exploded")
+                .isEqualTo(whole.manifest().failure());
+        assertThat(parts.quorum()).isEqualTo(whole.quorum());
+    }
+
     /** One core, four agents and a deadline of one median: many rounds end before the last agent has had the core. */
     @Tag("slow")
     @Test

@@ -50,12 +50,18 @@ final class TabOnClustersIT {
                 browser.await("document.querySelector('[aria-label=Loss] .uplot')");
                 assertThat(browser.evaluate("location.href").asText()).isEqualTo(proxy + "quorum/run/?id=r");
                 assertThat(browser.text("#quorum-heading .state")).isEqualTo("running");
+                browser.evaluate("document.body.append(Quorum.el('iframe', {src: '../runs/'}))");
+                browser.await("frames[0].document.querySelector('#quorum tbody a')");
                 job.signal("TERM");
                 cluster.endsWith(job, ExitCode.INTERRUPTED);
             }
 
             browser.await(
-                    "document.querySelector('#quorum-trouble')?.textContent.startsWith('The application has ended')");
+                    "frames[0].document.querySelector('#quorum-trouble')?.textContent.startsWith('The application has ended')");
+            assertThat(browser.evaluate("document.querySelector('#quorum-trouble') === null")
+                            .asBoolean())
+                    .as("the run's page has the last state")
+                    .isTrue();
             browser.screenshot(SCREENSHOTS.resolve("yarn.png"));
             assertThat(browser.text("#quorum-heading .state")).isEqualTo("interrupted");
             assertThat(browser.text("[data-tile=rounds]").replace(",", ""))

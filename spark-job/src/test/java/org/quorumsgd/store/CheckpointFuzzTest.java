@@ -73,7 +73,7 @@ class CheckpointFuzzTest {
         Checkpoints checkpoints = run.checkpoints(START, 2);
         String begun = checkpoints.begin(7);
         Map<String, String> hashes = new TreeMap<>(AgentStateFiles.write(HADOOP, begun, AGENT));
-        checkpoints.commit(begun, 14, STATE, Selection.START, hashes, Map.of());
+        checkpoints.commit(begun, 14, STATE, Selection.START, null, hashes, Map.of());
         checkpoint = Path.of(run.path().toUri()).resolve("checkpoints/round-000000007");
     }
 

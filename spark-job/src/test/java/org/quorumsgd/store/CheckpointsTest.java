@@ -69,7 +69,7 @@ final class CheckpointsTest {
                         new Plateau.State(Double.MIN_VALUE, 0, 3)),
                 new Judgement(13, List.of(0.1, Double.NaN, Double.POSITIVE_INFINITY)));
         Checkpoints checkpoints = run().checkpoints(START, 2);
-        checkpoints.commit(checkpoints.begin(state.rounds()), 14, state, Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(state.rounds()), 14, state, Selection.START, null, Map.of(), Map.of());
         assertThat(checkpoints.newestIntact(Verifier.NONE)).hasValueSatisfying(checkpoint -> {
             assertThat(checkpoint.state()).isEqualTo(state);
             assertThat(checkpoint.steps()).isEqualTo(14);
@@ -120,7 +120,7 @@ final class CheckpointsTest {
         AsynchronousState written =
                 new AsynchronousState(state.rounds(), server, state.average(), state.agents(), state.time());
         Checkpoints checkpoints = run().checkpoints(START, 2);
-        checkpoints.commit(checkpoints.begin(written.rounds()), 14, written, Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(written.rounds()), 14, written, Selection.START, null, Map.of(), Map.of());
         assertThat(checkpoints.newestIntact(Verifier.NONE))
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.state())
                         .usingRecursiveComparison()
@@ -146,7 +146,7 @@ final class CheckpointsTest {
         assertThat(parcels).hasSizeLessThan(state.network().underWay().size());
         assertThat(state.network().inboxes()).anyMatch(inbox -> !inbox.isEmpty());
         Checkpoints checkpoints = run().checkpoints(START, 2);
-        checkpoints.commit(checkpoints.begin(state.rounds()), 14, state, Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(state.rounds()), 14, state, Selection.START, null, Map.of(), Map.of());
         Path directoryOfState = directory.resolve("run/checkpoints/round-000000005");
         try (Stream<Path> files = Files.list(directoryOfState)) {
             assertThat(files.filter(file -> file.getFileName().toString().startsWith("parcel-")))
@@ -168,8 +168,8 @@ final class CheckpointsTest {
     @Test
     void aCheckpointWhoseNumbersWereChangedIsPassedOver() throws IOException {
         Checkpoints checkpoints = run().checkpoints(START, 2);
-        checkpoints.commit(checkpoints.begin(7), 14, state(7), Selection.START, Map.of(), Map.of());
-        checkpoints.commit(checkpoints.begin(8), 16, state(8), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(7), 14, state(7), Selection.START, null, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(8), 16, state(8), Selection.START, null, Map.of(), Map.of());
         Path newest = directory.resolve("run/checkpoints/round-000000008/state.json");
         Files.writeString(newest, Files.readString(newest).replace("16", "17"));
         assertThat(checkpoints.newestIntact(Verifier.NONE))
@@ -179,11 +179,11 @@ final class CheckpointsTest {
     @Test
     void aDamagedCheckpointDoesNotDisplaceANewOneOfAnEarlierRound() throws IOException {
         Checkpoints checkpoints = run().checkpoints(START, 1);
-        checkpoints.commit(checkpoints.begin(8), 16, state(8), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(8), 16, state(8), Selection.START, null, Map.of(), Map.of());
         Files.writeString(directory.resolve("run/checkpoints/round-000000008/state.json"), "{}");
         assertThat(checkpoints.newestIntact(Verifier.NONE)).isEmpty();
 
-        checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, null, Map.of(), Map.of());
 
         assertThat(directory.resolve("run/checkpoints").toFile().list()).containsExactly("round-000000001");
     }
@@ -191,10 +191,10 @@ final class CheckpointsTest {
     @Test
     void vectorsThatAreNotBesideTheirStateArePassedOver() throws IOException {
         Checkpoints checkpoints = run().checkpoints(START, 2);
-        checkpoints.commit(checkpoints.begin(7), 14, state(7), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(7), 14, state(7), Selection.START, null, Map.of(), Map.of());
         for (String name : List.of("../x.npy", "", "a:b.npy", "/etc/passwd")) {
             checkpoints.commit(
-                    checkpoints.begin(8), 16, state(8), Selection.START, Map.of(name, "0".repeat(64)), Map.of());
+                    checkpoints.begin(8), 16, state(8), Selection.START, null, Map.of(name, "0".repeat(64)), Map.of());
             assertThat(checkpoints.newestIntact(Verifier.NONE))
                     .hasValueSatisfying(
                             checkpoint -> assertThat(checkpoint.steps()).isEqualTo(14));
@@ -217,7 +217,8 @@ final class CheckpointsTest {
     void theNewestFewAreKept() throws IOException {
         Checkpoints checkpoints = run().checkpoints(START, 3);
         for (int round = 1; round <= 5; round++) {
-            checkpoints.commit(checkpoints.begin(round), 2L * round, state(round), Selection.START, Map.of(), Map.of());
+            checkpoints.commit(
+                    checkpoints.begin(round), 2L * round, state(round), Selection.START, null, Map.of(), Map.of());
         }
         try (Stream<Path> kept = Files.list(directory.resolve("run/checkpoints"))) {
             assertThat(kept.map(path -> path.getFileName().toString()))
@@ -228,10 +229,10 @@ final class CheckpointsTest {
     @Test
     void theOneThatARunGoesOnFromIsKept() throws IOException {
         Checkpoints checkpoints = run().checkpoints(START, 1);
-        checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, null, Map.of(), Map.of());
         assertThat(checkpoints.newestIntact(Verifier.NONE)).isPresent();
-        checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, Map.of(), Map.of());
-        checkpoints.commit(checkpoints.begin(3), 6, state(3), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, null, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(3), 6, state(3), Selection.START, null, Map.of(), Map.of());
         try (Stream<Path> kept = Files.list(directory.resolve("run/checkpoints"))) {
             assertThat(kept.map(path -> path.getFileName().toString()))
                     .containsExactlyInAnyOrder("round-000000001", "round-000000003");
@@ -242,9 +243,9 @@ final class CheckpointsTest {
     void theCheckpointOfAnotherExperimentIsPassedOver() throws IOException {
         RunDirectory run = run();
         Checkpoints own = run.checkpoints(START, 2);
-        own.commit(own.begin(7), 14, state(7), Selection.START, Map.of(), Map.of());
+        own.commit(own.begin(7), 14, state(7), Selection.START, null, Map.of(), Map.of());
         Checkpoints foreign = run.checkpoints(START.plusMillis(1), 2);
-        foreign.commit(foreign.begin(8), 16, state(8), Selection.START, Map.of(), Map.of());
+        foreign.commit(foreign.begin(8), 16, state(8), Selection.START, null, Map.of(), Map.of());
         assertThat(own.newestIntact(Verifier.NONE))
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.steps()).isEqualTo(14));
     }
@@ -256,9 +257,9 @@ final class CheckpointsTest {
         try (CheckpointedTable table = new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, Optional.empty())) {
             table.append(row(1));
             table.append(row(2));
-            checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, Map.of(), table.save(2));
+            checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, null, Map.of(), table.save(2));
             table.append(row(3));
-            checkpoints.commit(checkpoints.begin(3), 6, state(3), Selection.START, Map.of(), table.save(3));
+            checkpoints.commit(checkpoints.begin(3), 6, state(3), Selection.START, null, Map.of(), table.save(3));
             table.append(row(4));
         }
         Files.delete(directory.resolve("run/rounds.csv"));
@@ -266,7 +267,7 @@ final class CheckpointsTest {
                 new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, checkpoints.newestIntact(Verifier.NONE))) {
             assertThat(resumed.lastKept()).hasValue(row(3));
             resumed.append(row(4));
-            checkpoints.commit(checkpoints.begin(4), 8, state(4), Selection.START, Map.of(), resumed.save(4));
+            checkpoints.commit(checkpoints.begin(4), 8, state(4), Selection.START, null, Map.of(), resumed.save(4));
         }
         assertThat(TableReader.readAll(
                         "rounds.csv", Files.newInputStream(directory.resolve("run/rounds.csv")), RoundsTable.SCHEMA))
@@ -283,9 +284,9 @@ final class CheckpointsTest {
         Checkpoints checkpoints = run.checkpoints(START, 2);
         try (CheckpointedTable table = new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, Optional.empty())) {
             table.append(row(1));
-            checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), table.save(1));
+            checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, null, Map.of(), table.save(1));
             table.append(row(2));
-            checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, Map.of(), table.save(2));
+            checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, null, Map.of(), table.save(2));
         }
         Files.writeString(
                 directory.resolve("run/checkpoints/rows/rounds-000000002-000000002.csv"),
@@ -302,14 +303,14 @@ final class CheckpointsTest {
         hadoop.setBoolean("fs.s3a.impl.disable.cache", true);
         Checkpoints checkpoints =
                 RunDirectory.create(hadoop, "s3a://" + directory, "run").checkpoints(START, 1);
-        checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, null, Map.of(), Map.of());
         assertThat(StoredObjects.CREATED).endsWith("state.json.sha256");
 
         assertThat(checkpoints.begin(9)).endsWith("round-000000009");
         assertThat(checkpoints.newestIntact(Verifier.NONE).map(Checkpoint::steps))
                 .hasValue(2L);
 
-        checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, null, Map.of(), Map.of());
         assertThat(directory.resolve("run/checkpoints").toFile().list())
                 .containsExactlyInAnyOrder("round-000000001", "round-000000002");
     }
@@ -323,7 +324,7 @@ final class CheckpointsTest {
             String begun = checkpoints.begin(round);
             Map<String, String> hashes =
                     AgentStateFiles.write(hadoop, begun, new AgentState(0, round, vector, vector, vector, vector));
-            checkpoints.commit(begun, round, state(round), Selection.START, hashes, Map.of());
+            checkpoints.commit(begun, round, state(round), Selection.START, null, hashes, Map.of());
         }
         Path all = directory.resolve("run/checkpoints");
         Files.write(

@@ -64,7 +64,7 @@ final class CountedStalenessTest {
     }
 
     private Optional<Checkpoint> checkpoint(int rounds, Map<String, String> rows) {
-        return Optional.of(
-                new Checkpoint(directory.toString(), rounds, new Rounds(rounds), new TreeMap<>(rows), Selection.START));
+        return Optional.of(new Checkpoint(
+                directory.toString(), rounds, new Rounds(rounds), new TreeMap<>(rows), Selection.START, null));
     }
 }

@@ -78,7 +78,8 @@ final class ReleasedCheckpointsTest {
                 ofAgents.putAll(AgentStateFiles.write(HADOOP, begun, state));
             }
         }
-        checkpoints.commit(begun, loaded.steps(), loaded.state(), loaded.selection(), ofAgents, loaded.rows());
+        checkpoints.commit(
+                begun, loaded.steps(), loaded.state(), loaded.selection(), loaded.growth(), ofAgents, loaded.rows());
         return directory.resolve(stored.getFileName());
     }
 

@@ -68,7 +68,8 @@ public final class Export {
         Comparison comparison = Comparison.of(
                 directories,
                 read.stream().map(ExportedRun::facts).toList(),
-                read.stream().map(ExportedRun::result).toList());
+                read.stream().map(ExportedRun::result).toList(),
+                false);
         Map<String, String> groups = new HashMap<>();
         comparison.rankings().stream()
                 .flatMap(ranking -> ranking.groups().stream())

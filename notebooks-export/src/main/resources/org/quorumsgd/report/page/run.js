@@ -126,7 +126,7 @@ const RunPage = (() => {
       describe(run);
       draw(run);
       source.shown?.(run);
-      return source.live && ['running', 'interrupted'].includes(run.status); // a batch may continue it
+      return source.live && (run.status === 'running' || run.pauses);
     }
 
     function describe(run) {

@@ -105,7 +105,11 @@ final class BatchFollower {
     void start(RunLauncher launcher, List<PlannedRun> kept) {
         if (context.ui().isDefined() || context.eventLogger().isDefined()) {
             KeptRuns pages = new KeptRuns(launcher, kept);
-            kept.stream().filter(pages::recall).map(PlannedRun::id).forEach(withPage::add);
+            kept.stream()
+                    .takeWhile(any -> !launcher.interruption().requested())
+                    .filter(pages::recall)
+                    .map(PlannedRun::id)
+                    .forEach(withPage::add);
         }
         thread.start();
     }

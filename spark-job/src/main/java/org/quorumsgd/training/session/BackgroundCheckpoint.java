@@ -15,6 +15,7 @@ import org.apache.spark.SparkContext$;
 import org.quorumsgd.engine.Replies;
 import org.quorumsgd.ensemble.LoopState;
 import org.quorumsgd.ensemble.RoundDeadline;
+import org.quorumsgd.run.CheckpointState.GrowthNumbers;
 import org.quorumsgd.selection.Selection;
 import org.quorumsgd.store.Checkpoints;
 import org.quorumsgd.store.UnwrittenException;
@@ -39,7 +40,12 @@ final class BackgroundCheckpoint {
 
     /** Takes the copies, and starts the writers. */
     BackgroundCheckpoint(
-            Checkpoints checkpoints, Exchange exchange, RunTables tables, Selection selection, double floorSeconds)
+            Checkpoints checkpoints,
+            Exchange exchange,
+            RunTables tables,
+            Selection selection,
+            GrowthNumbers growth,
+            double floorSeconds)
             throws IOException {
         this.checkpoints = checkpoints;
         this.patienceSeconds = RoundDeadline.LONG * Math.max(1, floorSeconds);
@@ -64,7 +70,7 @@ final class BackgroundCheckpoint {
         exchange.retainForCheckpoint(needed);
         this.writing = new FutureTask<>(() -> {
             try (replies) {
-                checkpoints.commit(begun, step, state, selection, hashes(replies, executors), rows);
+                checkpoints.commit(begun, step, state, selection, growth, hashes(replies, executors), rows);
             } finally {
                 end = OptionalLong.of(System.nanoTime());
             }

@@ -12,6 +12,7 @@ import org.quorumsgd.engine.CheckpointTimer;
 import org.quorumsgd.engine.sharding.ShardsLostException;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
+import org.quorumsgd.selection.Explosion;
 import org.quorumsgd.selection.Selection;
 import org.quorumsgd.store.Checkpoints;
 import org.quorumsgd.training.experiment.Experiment;
@@ -31,6 +32,7 @@ final class CheckpointWriter implements AutoCloseable {
     private final double floorSeconds;
     private final CheckpointTimer timer;
     private final Restarts restarts;
+    private final Explosion explosion;
     private final boolean followsFaults;
     private final Departures departures;
     /** The executors that have announced their end since the last checkpoint. */
@@ -49,6 +51,7 @@ final class CheckpointWriter implements AutoCloseable {
             Home home,
             RunClock clock,
             Restarts restarts,
+            Explosion explosion,
             boolean hasResumed) {
         Configuration configuration = experiment.configuration();
         this.clock = clock;
@@ -65,6 +68,7 @@ final class CheckpointWriter implements AutoCloseable {
         this.everyRounds = configuration.value(Keys.CHECKPOINT_EVERY_ROUNDS);
         this.timer = restarts.timer(new CheckpointTimer(configuration.value(Keys.CHECKPOINT_EVERY_SECONDS)));
         this.restarts = restarts;
+        this.explosion = explosion;
         this.followsFaults = !configuration.states(Keys.CHECKPOINT_EVERY_SECONDS);
         this.departures = new Departures(home::isLeaving);
         this.lastSaved = loop.rounds();
@@ -136,7 +140,8 @@ final class CheckpointWriter implements AutoCloseable {
     private void begin(RunTables tables, Selection selection) {
         awaitPending();
         try {
-            pending = new BackgroundCheckpoint(checkpoints, exchange, tables, selection, floorSeconds);
+            pending = new BackgroundCheckpoint(
+                    checkpoints, exchange, tables, selection, explosion.numbers(), floorSeconds);
         } catch (IOException e) {
             discard(loop.rounds(), 0, e);
         }
@@ -178,7 +183,14 @@ final class CheckpointWriter implements AutoCloseable {
         try {
             String begun = checkpoints.begin(loop.rounds());
             Map<String, String> vectors = exchange.saveAgents(begun, checkpoints.fence());
-            checkpoints.commit(begun, loop.step(), loop.state(), selection, vectors, tables.save(loop.rounds()));
+            checkpoints.commit(
+                    begun,
+                    loop.step(),
+                    loop.state(),
+                    selection,
+                    explosion.numbers(),
+                    vectors,
+                    tables.save(loop.rounds()));
             lastSaved = loop.rounds();
             restarts.saved(lastSaved, System.nanoTime());
         } catch (IOException e) {

@@ -1,9 +1,11 @@
 package org.quorumsgd.training.session;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeoutException;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.scheduler.SparkListenerEvent;
@@ -24,6 +26,11 @@ import org.slf4j.LoggerFactory;
 
 /** @param scratch where Spark may keep what it needs to replay a lost agent */
 record DriverHome(JavaSparkContext context, String scratch) implements Home {
+    /** A listener's queue holds 10,000, and several runs may post at the same time. */
+    private static final int EVENTS_AT_ONCE = 250;
+
+    private static final long PATIENCE_MILLIS = 500;
+
     @Override
     public Map<String, Object> cluster() {
         Map<String, Object> cluster = new LinkedHashMap<>();
@@ -99,6 +106,18 @@ record DriverHome(JavaSparkContext context, String scratch) implements Home {
     @Override
     public void post(SparkListenerEvent event) {
         context.sc().listenerBus().post(event);
+    }
+
+    @Override
+    public void postAll(List<? extends SparkListenerEvent> events) {
+        for (int from = 0; from < events.size(); from += EVENTS_AT_ONCE) {
+            events.subList(from, Math.min(events.size(), from + EVENTS_AT_ONCE)).forEach(this::post);
+            try {
+                context.sc().listenerBus().waitUntilEmpty(PATIENCE_MILLIS);
+            } catch (TimeoutException e) { // other runs may keep the queues busy
+                LoggerFactory.getLogger(DriverHome.class).debug("The listeners are behind", e);
+            }
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.quorumsgd.training.session;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
@@ -42,6 +43,11 @@ interface Home {
 
     /** Tells the driver's listeners. */
     void post(SparkListenerEvent event);
+
+    /** Tells them of many events, at a pace at which their queues drop none. */
+    default void postAll(List<? extends SparkListenerEvent> events) {
+        events.forEach(this::post);
+    }
 
     /** Tells others how a run has ended, where that is to be done here. */
     void track(RunDirectory ended);

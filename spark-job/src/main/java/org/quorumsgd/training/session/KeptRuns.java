@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /** Gives the runs that a resumed batch keeps their pages in this application's tab. */
 public final class KeptRuns {
-    /** The rounds that all of them share. Each also gets those with its extreme values. */
-    private static final int ROUNDS = 4_000;
+    /** The rounds that all of them share. */
+    private static final int ROUNDS = 5_000;
 
     private final Home home;
     private final int roundsOfEach;
@@ -47,7 +47,7 @@ public final class KeptRuns {
             events.forecast(forecast);
         }
         WarningsFile.read(facts.directory()).forEach(events::warned);
-        RecalledRounds.of(run.id(), files::forEach, roundsOfEach).forEach(home::post);
+        home.postAll(RecalledRounds.of(run.id(), files::forEach, roundsOfEach));
         Summary summary = facts.summary();
         if (summary != null) {
             events.summarized(summary, Optional.ofNullable(files.evaluation()));

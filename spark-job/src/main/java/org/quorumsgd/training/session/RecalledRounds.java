@@ -19,7 +19,7 @@ import org.quorumsgd.run.TableSchema;
 
 /** Makes the events of rounds that another application has trained, from the rows that it has written. */
 final class RecalledRounds {
-    /** As many as a report draws. The queue of a listener holds 10,000 events, and drops the rest. */
+    /** As many as a report draws. */
     static final int MOST = 1_000;
 
     /** The tables of a run's directory or checkpoint. */
@@ -30,9 +30,9 @@ final class RecalledRounds {
 
     private RecalledRounds() {}
 
-    /** Returns the events of about so many rounds, chosen as for a chart. */
+    /** Returns the events of about so many evenly spaced rounds, with their evaluations. A choice of extreme ones would raise false alarms. */
     static List<RoundCompleted> of(String runId, Tables tables, int most) throws IOException {
-        KeptRounds<TableRound> kept = new KeptRounds<>(TableRound.MEASURES.size(), most);
+        KeptRounds<TableRound> kept = new KeptRounds<>(0, most);
         tables.forEach(RoundsTable.SCHEMA, row -> kept.add(new TableRound(row)));
         Map<Long, List<Row>> details = new HashMap<>();
         kept.rows().forEach(round -> details.put(round.round(), new ArrayList<>()));

@@ -23,6 +23,9 @@ final class Restarts implements AutoCloseable {
 
     final SlowExecutors slow = new SlowExecutors();
 
+    /** Whether another driver has trained rounds that no attempt has recalled yet. */
+    boolean tabLacksEarlierRounds;
+
     private final long begin = System.nanoTime();
 
     /** When the run stood at its last checkpoints, by their rounds. */

@@ -197,7 +197,7 @@ final class RunRecord {
     }
 
     /** Returns what the run prints when it ends. */
-    String closingText(TrainingRun.Outcome outcome) {
+    String closingText(TrainingRun.Outcome outcome) throws IOException {
         if (summary == null) {
             throw new IllegalStateException("the run has not ended");
         }
@@ -206,7 +206,7 @@ final class RunRecord {
                 summary,
                 evaluation,
                 NextSteps.of(directory.files()),
-                WayOn.of(manifest.status().name().toLowerCase(Locale.ROOT), manifest.runId(), false));
+                WayOn.of(manifest.status().name().toLowerCase(Locale.ROOT), directory.files()));
         return experiment.configuration().value(Keys.DATA_FORMAT) == DataFormat.TABLE
                 ? text.forTable()
                 : text.forOtherData();

@@ -15,8 +15,9 @@ import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.WorkerNotes;
 import org.quorumsgd.engine.sharding.ShardsLostException;
 import org.quorumsgd.ensemble.DivergedException;
+import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
-import org.quorumsgd.measure.Explosion;
+import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.model.evaluation.FinalEvaluation;
 import org.quorumsgd.model.task.Task;
 import org.quorumsgd.platform.driver.ExitCode;
@@ -24,9 +25,9 @@ import org.quorumsgd.platform.driver.Interruption;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.HeldOutProfile;
-import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.selection.Explosion;
 import org.quorumsgd.selection.Selection;
 import org.quorumsgd.store.Checkpoint;
 import org.quorumsgd.store.Checkpoints;
@@ -54,7 +55,7 @@ final class TrainingSession {
     private final RunWarnings warnings;
     private final RunClock clock;
     private final Restarts restarts;
-    private final Explosion explosion = new Explosion();
+    private final Explosion explosion;
 
     /** It follows every coordinate, so not in a sharded run. */
     private Optional<LoadedWorkload.Comparison> theory = Optional.empty();
@@ -70,6 +71,8 @@ final class TrainingSession {
             Restarts restarts)
             throws IOException {
         this.restarts = restarts;
+        restarts.tabLacksEarlierRounds |= from.comesFromElsewhere(home);
+        this.explosion = new Explosion(from.checkpoint().map(Checkpoint::growth).orElse(null));
         this.home = home;
         this.clock = new RunClock(from.since());
         this.plan = plan.placed(home.placement(plan, directory.path().getParent()));
@@ -223,13 +226,12 @@ final class TrainingSession {
                         home,
                         clock,
                         restarts,
+                        explosion,
                         !from.resumptions().isEmpty());
                 RunTables tables = new RunTables(experiment, directory, checkpoints, from.checkpoint());
                 Progress progress = console.progress(configuration.value(Keys.NAME), experiment.plannedRounds())) {
             clock.continues(tables.wallSecondsBefore());
-            if (from.checkpoint().isPresent()) {
-                recall(from.checkpoint().get());
-            }
+            recallEarlierRounds();
             TrainingRun training = new TrainingRun(
                     exchange,
                     loaded,
@@ -258,10 +260,8 @@ final class TrainingSession {
                     watch.completed(round, row); // first, so that the log's alarm does not repeat its warning
                     record.events().completed(row, round.record(), detail, own);
                     progress.show(round, training.plannedRounds());
-                    exploded(row).ifPresent(how -> {
-                        throw new DivergedException("Diverged in round " + loop.rounds() + ": " + how);
-                    });
                 }
+                requireNoExplosion(round.record());
                 interruption.setUnsaved(true);
                 // None after the last round: a run that went on from there would have measured none.
                 if (!training.hasEnded()) {
@@ -283,22 +283,21 @@ final class TrainingSession {
         }
     }
 
-    /** Shows the rounds before a checkpoint to those who have not seen them. */
-    private void recall(Checkpoint checkpoint) throws IOException {
-        checkpoints.rows(checkpoint, RoundsTable.SCHEMA).forEach(this::exploded);
-        if (from.comesFromElsewhere(home)) {
+    private void recallEarlierRounds() throws IOException {
+        if (restarts.tabLacksEarlierRounds && from.checkpoint().isPresent()) {
+            Checkpoint checkpoint = from.checkpoint().get();
             RecalledRounds.Tables tables =
                     (schema, consumer) -> checkpoints.rows(checkpoint, schema).forEach(consumer);
-            RecalledRounds.of(record.events().runId(), tables, RecalledRounds.MOST)
-                    .forEach(home::post);
+            home.postAll(RecalledRounds.of(record.events().runId(), tables, RecalledRounds.MOST));
         }
+        restarts.tabLacksEarlierRounds = false;
     }
 
-    private Optional<String> exploded(Row round) {
-        return explosion.after(
-                round.number(RoundsTable.TRAIN_LOSS),
-                round.number(RoundsTable.CENTER_NORM),
-                round.number(RoundsTable.SPREAD));
+    private void requireNoExplosion(RoundRecord round) {
+        Synchronization agents = round.synchronization();
+        explosion.after(round.trainLoss(), agents.centreNorm(), agents.spread()).ifPresent(how -> {
+            throw new DivergedException("Diverged in round " + (round.round() + 1) + ": " + how);
+        });
     }
 
     /** Spread agents cannot share a slot, so they continue as sharded ones. */

@@ -200,7 +200,7 @@ record SimulationTables(RunDirectory directory, SimulatedModel model, List<Simul
 
     /** Covers the agents' starts, and the quorum variables' ends unless they have run away. */
     private double[] grid(int points) {
-        double starts = model.rules().startHalfWidth();
+        double starts = model.rules().startHalfWidth() > 0 ? model.rules().startHalfWidth() : 1;
         double reach = results.stream()
                 .flatMapToDouble(run -> IntStream.range(0, Math.min(2, run.quorum().length))
                         .mapToDouble(j -> Math.abs(run.quorum()[j])))

@@ -1,4 +1,4 @@
-package org.quorumsgd.measure;
+package org.quorumsgd.selection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,8 +9,9 @@ import org.junit.jupiter.api.Test;
 final class ExplosionTest {
     /** Returns the round in which it is found, or 0. */
     private static int found(IntToDoubleFunction loss, IntToDoubleFunction norm, IntToDoubleFunction spread) {
-        Explosion explosion = new Explosion();
+        Explosion explosion = new Explosion(null);
         for (int round = 1; round <= 20_000; round++) {
+            explosion = new Explosion(explosion.numbers()); // as after a checkpoint
             if (explosion
                     .after(loss.applyAsDouble(round), norm.applyAsDouble(round), spread.applyAsDouble(round))
                     .isPresent()) {
@@ -23,11 +24,11 @@ final class ExplosionTest {
     @Test
     void growthIsFoundWhetherItIsFastSlowOrLateAndInTheCentreOrTheSpread() {
         assertThat(found(round -> Math.pow(100, round), round -> Math.pow(10, round), round -> 0))
-                .isEqualTo(8);
+                .isEqualTo(10);
         assertThat(found(round -> Math.pow(1.01, round), round -> 1, round -> Math.pow(1.01, round)))
-                .isBetween(700, 1000);
+                .isBetween(1000, 2000);
         IntToDoubleFunction late = round -> Math.pow(3, Math.max(0, round - 5000));
-        assertThat(found(late, late, round -> 0)).isEqualTo(5009);
+        assertThat(found(late, late, round -> 0)).isEqualTo(5011);
     }
 
     @Test
@@ -38,6 +39,24 @@ final class ExplosionTest {
                         round -> 3 + Math.log(round),
                         round -> 1))
                 .isZero();
+    }
+
+    /** Each such label moves the weights of a model that starts near zero. */
+    @Test
+    void neitherAreTheyWithASmallStart() {
+        for (int seed = 0; seed < 400; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            double share = random.nextDouble(0.05, 0.95);
+            double[] norm = {1e-3};
+            IntToDoubleFunction loss = round -> {
+                boolean hasLabel = random.nextDouble() < share;
+                norm[0] += hasLabel ? 1 / Math.sqrt(round) : 0;
+                return hasLabel ? 4 : 1e-3;
+            };
+            assertThat(found(loss, round -> norm[0], round -> 0))
+                    .as("seed %d", seed)
+                    .isZero();
+        }
     }
 
     @Test

@@ -100,7 +100,7 @@ public final class Keys {
 
     public static final Key<Shuffle> SHUFFLE = choice("shuffle", Shuffle.AUTO)
             .text(
-                    "How the rows of a table are ordered in each epoch: stored keeps a permutation in up to 12 bytes of heap per row; auto does the same for up to 67,108,864 rows of all agents together, and above that computes another permutation that needs no memory; blocks shuffles blocks of 32,768 rows and the rows within each, for rows that do not fit into memory, and is what auto means for a new run of a preset on more than 1 GiB of rows. A resumed run keeps the value that it started with.")
+                    "How the rows of a table are ordered in each epoch: stored keeps a permutation in up to 12 bytes of heap per row; auto does the same for up to 67,108,864 rows of all agents together, and above that computes another permutation that needs no memory; blocks shuffles blocks of 32,768 rows and the rows within each, for rows that do not fit into memory, and is what auto means for a new run of a preset on more than 1 GiB of rows.")
             .kept();
 
     public static final Key<Optional<String>> START_FROM = optionalKey("start.from", path())
@@ -182,7 +182,7 @@ public final class Keys {
             .neededWith(QUORUM_FILTER, FilterName.SATURATING);
     public static final Key<Reported> QUORUM_REPORTED = choice("quorum.reported", Reported.QUORUM)
             .text(
-                    "Parameters that are evaluated and saved: the quorum variable, or the agents' mean (centre, the default with sd-qsgd).");
+                    "Parameters that are evaluated and saved: the quorum variable, or the agents' mean (centre). docs/runs.md has the default of each model.");
     public static final Key<AverageName> QUORUM_AVERAGE = choice("quorum.average", AverageName.NONE)
             .text(
                     "Averages the reported parameters over all rounds (polyak), over the last tenth to fifth of those so far (recent), or with a fixed weight (exponential). This affects the evaluated and saved model, but not training.");
@@ -407,7 +407,7 @@ public final class Keys {
 
     public static final Key<CpuConvolution> MODEL_CPU_CONVOLUTION = choice("model.cpu-convolution", CpuConvolution.AUTO)
             .text(
-                    "Algorithm of a preset's convolutions while libtorch trains in float32 on a CPU; auto chooses by the processor (docs/images.md). They round differently. A run keeps the value that it started with.")
+                    "Algorithm of a preset's convolutions while libtorch trains in float32 on a CPU; auto chooses by the processor (docs/images.md). They round differently.")
             .kept();
     public static final Key<List<Integer>> MODEL_HIDDEN = key("model.hidden", listOf(integerAtLeast(1)), List.of(128))
             .unit("units")
@@ -602,7 +602,7 @@ public final class Keys {
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET, DataFormat.TABLE);
     public static final Key<Decoding> DATA_DECODING = choice("data.decoding", Decoding.VIEWER)
             .text(
-                    "How image files are read: as a viewer shows them, or basic, which ignores orientation, transparency, bits beyond 8 and label files. A run keeps the value that it started with.")
+                    "How image files are read: as a viewer shows them, or basic, which ignores orientation, transparency, bits beyond 8 and label files.")
             .kept()
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET);
     public static final Key<String> DATA_IMAGE_COLUMN = key("data.image-column", column(), "image")
@@ -702,7 +702,7 @@ public final class Keys {
             .onlyWith(PROBLEM, ProblemName.IMAGES);
     public static final Key<EvaluationOrder> EVALUATION_ORDER = choice("evaluation.order", EvaluationOrder.SHUFFLED)
             .text(
-                    "Order of the validation and test images with model.batch-norm-evaluation = batch; stored gives too high an error unless the files are in random order. A run keeps the value that it started with.")
+                    "Order of the validation and test images with model.batch-norm-evaluation = batch; stored gives too high an error unless the files are in random order.")
             .kept()
             .onlyWith(MODEL_BATCH_NORM_EVALUATION, BatchNormEvaluation.BATCH)
             .where(DATA_FORMAT, format -> format != DataFormat.TABLE);

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** Writes {@code conf/reference.conf}, {@code docs/configuration.md} and the parameters of the Python estimators from {@link Keys}. */
 public final class ReferencePrinter {
@@ -15,6 +16,30 @@ public final class ReferencePrinter {
     static final Path PYTHON = Path.of("python", "quorumsgd", "_keys.py");
 
     private static final String FREE = "May change on --resume.";
+
+    /** What the planner, the recipes of PyTorch models and images, and Hugging Face's arguments choose beside those of a table. */
+    private static final Set<Key<?>> ALSO_CHOSEN = Set.of(
+            Keys.AGENTS,
+            Keys.SEED,
+            Keys.COUPLING_GAIN,
+            Keys.EXCHANGE_DELAY,
+            Keys.QUORUM_REPORTED,
+            Keys.STATE_MAGNIFICATION,
+            Keys.GRADIENT_CLIP_NORM,
+            Keys.EVALUATION_BATCH_SIZE,
+            Keys.PROBE_BATCH_SIZE,
+            Keys.MODEL_PRESET,
+            Keys.MODEL_LABEL_SMOOTHING,
+            Keys.PYTHON_MAXIMIZE,
+            Keys.PYTHON_MINIMIZE,
+            Keys.DATA_FORMAT,
+            Keys.DATA_TEST_FRACTION,
+            Keys.DATA_VALIDATION_FRACTION,
+            Keys.DATA_ENTITY_COLUMN,
+            Keys.CLOCK,
+            Keys.OUTER_FORM,
+            Keys.PROBLEM,
+            Keys.PLACEMENT);
 
     private ReferencePrinter() {}
 
@@ -72,6 +97,11 @@ public final class ReferencePrinter {
         return key.isFree() && !key.isKept() && !key.equals(Keys.EVALUATION_EVERY_EPOCHS); // whose own text says when
     }
 
+    /** Returns whether Quorum may choose the key's value. The estimators leave the defaults of only some such keys open. */
+    static boolean isAutomatic(Key<?> key) {
+        return EstimatorKeys.isAutomatic(key) || ALSO_CHOSEN.contains(key);
+    }
+
     /** One Markdown table per section. */
     static String document() {
         StringBuilder out = new StringBuilder("""
@@ -102,7 +132,7 @@ public final class ReferencePrinter {
                     "| `%s` | `%s`%s | %s | %s | %s |%n",
                     key.name(),
                     defaultOf(key),
-                    EstimatorKeys.isAutomatic(key) ? " (automatic)" : "",
+                    isAutomatic(key) ? " (automatic)" : "",
                     cell(key.unit()),
                     cell(key.expected().replace(" and < 2^31", "")),
                     cell(Keys.all().contains(key) && mayChange(key) ? key.text() + " " + FREE : key.text())));

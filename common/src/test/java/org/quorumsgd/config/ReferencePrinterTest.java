@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +24,39 @@ class ReferencePrinterTest {
             assertThat(ReferencePrinter.reference()).contains(key.text(), key.expected(), key.unit());
             assertThat(ReferencePrinter.document()).contains("| `" + key.name() + "` |", key.text(), key.unit());
         }
+    }
+
+    @Test
+    void everyKeyThatIsChosenForANetworkIsMarked() {
+        Set<Key<?>> chosen = new HashSet<>();
+        for (String model : List.of("model.python = \"net.py:build\", data.path = rows", "model.preset = resnet")) {
+            for (String algorithm :
+                    List.of("", "algorithm = qsgd", "algorithm = easgd", "algorithm = sd-qsgd", "algorithm = diloco")) {
+                for (int agents : new int[] {2, 8}) {
+                    for (long parameters : new long[] {1_000, 300_000_000}) {
+                        Configuration run = ConfigurationLoaderTest.load(
+                                        model + "\nagents = " + agents + "\n" + algorithm)
+                                .stated()
+                                .forNetwork(
+                                        new LongRounds(
+                                                50_000,
+                                                false,
+                                                true,
+                                                true,
+                                                new RoundCosts(parameters, 0, 0, false),
+                                                true),
+                                        OptionalDouble.empty());
+                        run.chosenKeys().stream()
+                                .filter(key -> !run.value(key).equals(key.defaultValue()))
+                                .forEach(chosen::add);
+                    }
+                }
+            }
+        }
+        assertThat(chosen)
+                .contains(Keys.EXCHANGE_DELAY, Keys.QUORUM_REPORTED)
+                .filteredOn(key -> !ReferencePrinter.isAutomatic(key))
+                .isEmpty();
     }
 
     @Test

@@ -57,7 +57,7 @@ def test_the_first_command_trains_coupled_agents_and_names_their_report(printed:
 
 
 def test_spark_submit_gives_the_same_model(printed: list[str]) -> None:
-    (first,), (submitted,) = (re.findall(r"quorum SHA-256 +(\w+)", output) for output in printed[:2])
+    (first,), (submitted,) = (re.findall(r"quorum SHA-256 +(\w+)", output) for output in (printed[0], printed[3]))
     assert submitted == first
 
 

@@ -45,32 +45,15 @@ final class GuidesTest {
 
     @Test
     void aTableGoesFromAFileToANightOfScores() throws IOException {
-        Files.write(work.resolve("customers.csv"), customers(300));
-        Files.write(
-                work.resolve("new.csv"),
-                customers(20).stream()
-                        .map(row -> row.substring(0, row.lastIndexOf(',')))
-                        .toList());
-        Files.write(work.resolve("recent.csv"), customers(40));
         follow("guide-table.md");
         assertThat(new RunFiles(work.resolve("runs/v2")).summary().testError()).isLessThan(0.2);
         assertThat(work.resolve("scores/night=2026-12-18")).isDirectoryContaining("glob:**.parquet");
     }
 
-    /** Customers leave if they have a monthly plan and have stayed for less than 40 months. */
-    private static List<String> customers(int count) {
-        List<String> rows = new ArrayList<>(List.of("customer_id,plan,months,churn"));
-        for (int i = 0; i < count; i++) {
-            int months = i * 37 % 61;
-            boolean monthly = i % 3 > 0;
-            rows.add(String.join(
-                    ",", "c" + i, monthly ? "monthly" : "yearly", "" + months, monthly && months < 40 ? "yes" : "no"));
-        }
-        return rows;
-    }
-
     private void follow(String guide) throws IOException {
-        String page = Files.readString(Path.of("../docs", guide)).replace("work/", work + "/");
+        String page = Files.readString(Path.of("../docs", guide))
+                .replace("work/", work + "/")
+                .replace(" examples/", " ../examples/");
         List<String> printed = new ArrayList<>();
         for (Matcher block = BLOCK.matcher(page); block.find(); ) {
             List<String> lines = block.group(2).lines().toList();

@@ -23,7 +23,7 @@ import org.quorumsgd.platform.resources.SparkSettings;
 import org.quorumsgd.vector.Slices;
 
 /**
- * The memory and local disk of a PyTorch model's agents. docs/pytorch.md gives the formula.
+ * The memory and local disk of a PyTorch model's agents. docs/clusters.md gives the formula.
  *
  * @param machine that of the trial's executor, which stands for all
  * @param gpu null on a CPU, and before the trial

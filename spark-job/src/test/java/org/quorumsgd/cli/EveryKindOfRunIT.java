@@ -187,11 +187,7 @@ final class EveryKindOfRunIT {
         Map<String, String> shown =
                 statuses(history.data(kind.application(), "runs.json").get("runs"));
         shown.keySet().removeIf(id -> id.endsWith(".final") || id.endsWith(".tuning"));
-        Map<String, String> expected = kind.begun();
-        if (kind.name().equals("changed")) { // an earlier application has trained it
-            expected.remove("slow");
-        }
-        assertThat(shown).isEqualTo(expected);
+        assertThat(shown).isEqualTo(kind.begun());
         for (String id : shown.keySet()) {
             if (Set.of("done", "withdrawn").contains(shown.get(id))) {
                 JsonNode run = history.data(kind.application(), "run.json?id=" + id);

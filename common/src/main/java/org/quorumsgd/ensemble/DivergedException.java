@@ -3,7 +3,7 @@ package org.quorumsgd.ensemble;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.Divergence;
 
-/** A value became non-finite. The command line answers it with exit code 3. */
+/** A value became non-finite, or the loss has exploded. The command line answers it with exit code 3. */
 public final class DivergedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

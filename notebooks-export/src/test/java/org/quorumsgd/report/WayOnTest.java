@@ -19,6 +19,11 @@ final class WayOnTest {
                 .asString()
                 .contains("--run-id night --resume");
 
+        assertThat(WayOn.of("interrupted", new LocalDirectory(inner.resolveSibling("own"))))
+                .get()
+                .asString()
+                .contains("--run-id own --resume");
+
         Files.createFile(output.resolve(BatchCommands.FILE));
         assertThat(WayOn.of("interrupted", new LocalDirectory(inner)))
                 .get()
